@@ -5,7 +5,10 @@ ARGS ?=
 # For `make bench`: what to measure, such as PARTS="clients groups"; everything if it is empty.
 PARTS ?=
 
-.PHONY: help run build test site package bench soak fuzz fmt lint
+# For `make clients`: further clients, such as CLIENTS='"Jedis 6=java -cp jedis.jar:. Steady"'.
+CLIENTS ?=
+
+.PHONY: help run build test site package bench clients soak fuzz fmt lint
 
 help: ## What can be made
 	@grep -E '^[a-z]+:.*##' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 8
@@ -30,6 +33,10 @@ package: ## Make what people install into target/packages, and try each
 
 bench: site ## Measure speed and size, into target/bench.json
 	cargo run --release -p hashslot-tests --features tools --bin bench -- $(PARTS)
+
+clients: ## Watch client libraries in ten situations, and write the table of docs/clients.md
+	.ci/setup judges
+	cargo run -p hashslot-tests --features tools --bin clients -- $(CLIENTS)
 
 soak: ## Run the seeded tests with ten times as many seeds, more beside the real server, and the fuzzer
 	HASHSLOT_SEEDS=10000 HASHSLOT_TRIALS=40 HASHSLOT_CALLS=1000000 HASHSLOT_SCRIPTS=1000 \

@@ -3,14 +3,19 @@
 use clap::{Parser, Subcommand};
 
 #[cfg(unix)]
+use crate::capture::CaptureArgs;
+#[cfg(unix)]
 use crate::check::CheckArgs;
 use crate::clean::CleanArgs;
 use crate::completion::CompletionArgs;
 use crate::course::SiteArgs;
 use crate::ctl::CtlArgs;
 use crate::editor::EditorArgs;
+use crate::events::EventsArgs;
 use crate::explore::ExploreArgs;
+use crate::export::ExportArgs;
 use crate::new::NewArgs;
+use crate::odds::OddsArgs;
 #[cfg(unix)]
 use crate::replay::ReplayArgs;
 use crate::results::ResultsArgs;
@@ -18,6 +23,7 @@ use crate::run::RunArgs;
 use crate::serve::{ServeArgs, ServeCommand};
 use crate::shell::ShellArgs;
 use crate::slot::SlotArgs;
+use crate::sweep::SweepArgs;
 use crate::test::TestArgs;
 use crate::variant::VariantArgs;
 
@@ -36,7 +42,12 @@ Examples:
   hashslot results monday           what your students have done
   hashslot replay 8 --fast          the same lesson on real nodes, compared
   hashslot check 10.0.0.5:7000      what is open on a cluster of your own?
+  hashslot capture 10.0.0.5:7000    a lesson that begins with your own cluster
+  hashslot export compose           the same cluster, for Docker Compose
   hashslot explore                  how can a write get lost? find a short run
+  hashslot events 8 --as mermaid    a sequence diagram of lesson 8
+  hashslot odds found/stale-read.md when could it still have been prevented?
+  hashslot sweep replicas 0 1 2     what does a failure cost, on average?
   hashslot shell                    a prompt on a simulated cluster
   hashslot slot user:1234           which slot is a key in?
   hashslot completion bash          a script that completes commands
@@ -86,8 +97,19 @@ pub enum Command {
     /// Check the security of a cluster that exists: it only reads settings
     #[cfg(unix)]
     Check(CheckArgs),
+    /// Make a lesson that begins with a cluster that exists: it only reads
+    #[cfg(unix)]
+    Capture(CaptureArgs),
+    /// Write what starts a real cluster like that of a lesson
+    Export(ExportArgs),
     /// Find the run in which a write gets lost, and make a lesson of it
     Explore(ExploreArgs),
+    /// Write what happened in a run: as text, JSON, a Mermaid diagram or a ShiViz log
+    Events(EventsArgs),
+    /// Tell how likely a failure was, and when it was too late to prevent it
+    Odds(OddsArgs),
+    /// Measure the same failure in many clusters, with different settings
+    Sweep(SweepArgs),
     /// Open a prompt on a simulated cluster, with rewind, branches, save and load
     Shell(ShellArgs),
     /// Remove what earlier runs on real nodes have left behind

@@ -7,7 +7,8 @@ use std::path::{Path, PathBuf};
 
 use clap::builder::{OsStringValueParser, PossibleValue, TypedValueParser};
 use hashslot_core::lab::{SHELF, Shelf};
-use hashslot_core::words::nearest;
+use hashslot_core::lesson::Lesson;
+use hashslot_core::words::{Document, nearest};
 
 use crate::failure::Failure;
 use crate::terminal::harmless;
@@ -97,6 +98,22 @@ pub fn has_header(bytes: &[u8]) -> bool {
         keys.iter().any(|key| line.trim_start().starts_with(key))
     };
     text.lines().take(HEADER_LINES).any(is_of_lesson)
+}
+
+/// The lesson of an id, of a number or in a file, for whoever only plays it.
+pub fn read_lesson(name: &OsStr) -> Result<Lesson, Failure> {
+    let found = find(name)?;
+    let shown = harmless(&found.name);
+    let document = Document::read(&found.bytes)
+        .map_err(|why| Failure::usage(format!("{shown} cannot be read: {why}")))?;
+    Lesson::parse(&found.name, &document.text).map_err(|_| {
+        Failure::usage(format!("{shown} has mistakes: `hashslot test {shown}` shows them"))
+    })
+}
+
+/// A lesson that hashslot itself has written, with what its steps print.
+pub fn with_output(text: &str) -> Result<String, Failure> {
+    hashslot_core::study::export::lesson::played(text).map_err(Failure::new)
 }
 
 fn looks_like_path(path: &Path) -> bool {

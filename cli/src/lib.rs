@@ -2,6 +2,7 @@
 //! clusters, and the comparison of what they do with what the simulator does.
 
 pub mod archive;
+pub mod certificates;
 #[cfg(unix)]
 pub mod compare;
 pub mod course;
@@ -11,6 +12,7 @@ pub mod lessons;
 #[cfg(unix)]
 pub mod live;
 pub mod overwritten;
+pub mod profile;
 pub mod serve;
 mod site;
 pub mod terminal;

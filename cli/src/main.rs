@@ -5,33 +5,50 @@
 
 mod args;
 #[cfg(unix)]
+mod capture;
+#[cfg(unix)]
 mod check;
 mod clean;
 mod completion;
 mod ctl;
 mod editor;
+mod events;
 mod explore;
+mod export;
 mod forming;
+#[cfg(unix)]
+mod line;
 mod new;
 mod news;
+mod odds;
 mod parallel;
 mod prose;
+#[cfg(unix)]
+mod release;
 #[cfg(unix)]
 mod replay;
 mod results;
 mod run;
 mod shell;
 mod slot;
+mod studies;
+mod sweep;
 mod test;
 mod variant;
 
 use std::process::ExitCode;
 
 use clap::Parser;
-use hashslot::{course, failure, file, lessons, overwritten, serve, terminal};
+use hashslot::{course, failure, file, lessons, overwritten, profile, serve, terminal};
 
 use args::{Args, Command};
 use failure::{Failure, INTERRUPTED};
+
+/// A served cluster spends much of its time on small pieces of memory, for which the allocator of
+/// Linux is slow.
+#[cfg(target_os = "linux")]
+#[global_allocator]
+static MEMORY: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// It could not be done, or the command line not be understood; clap gives the same.
 const USAGE: u8 = 2;
@@ -50,6 +67,9 @@ fn main() -> ExitCode {
         Some(Command::New(new)) => new::run(&new),
         Some(Command::Editor(editor)) => editor::run(&editor),
         Some(Command::Explore(explore)) => explore::run(&explore),
+        Some(Command::Events(events)) => events::run(&events),
+        Some(Command::Odds(odds)) => odds::run(&odds),
+        Some(Command::Sweep(sweep)) => sweep::run(&sweep),
         Some(Command::Site(site)) => course::run(&site),
         Some(Command::Test(test)) => test::run(&test),
         Some(Command::Variant(variant)) => variant::run(&variant),
@@ -58,6 +78,9 @@ fn main() -> ExitCode {
         Some(Command::Replay(replay)) => replay::run(&replay),
         #[cfg(unix)]
         Some(Command::Check(check)) => check::run(&check),
+        #[cfg(unix)]
+        Some(Command::Capture(capture)) => capture::run(&capture),
+        Some(Command::Export(export)) => export::run(&export),
         Some(Command::Shell(shell)) => shell::run(&shell),
         Some(Command::Clean(clean)) => clean::run(&clean),
         Some(Command::Slot(slot)) => slot::run(&slot),

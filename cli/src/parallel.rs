@@ -1,25 +1,49 @@
 //! Work that is shared between the processors.
 
-use std::sync::Mutex;
+use std::collections::BTreeMap;
+use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::mpsc;
 use std::thread;
 
-/// What `work` makes of each item, in the order of the items; as many are under way at once as
-/// there are processors.
+/// What `work` makes of each item, in the order of the items.
 pub fn map<T: Sync, R: Send>(items: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
-    let next = AtomicUsize::new(0);
-    let done = Mutex::new(Vec::new());
+    let mut all = Vec::new();
+    let ControlFlow::<std::convert::Infallible>::Continue(()) = each(items, work, |made| {
+        all.push(made);
+        ControlFlow::Continue(())
+    });
+    all
+}
+
+/// Hands what `work` makes of each item to `take`, in the order of the items, until `take` breaks
+/// off. As many are under way at once as there are processors.
+pub fn each<T: Sync, R: Send, B>(
+    items: &[T],
+    work: impl Fn(&T) -> R + Sync,
+    mut take: impl FnMut(R) -> ControlFlow<B>,
+) -> ControlFlow<B> {
+    let (next, work) = (&AtomicUsize::new(0), &work);
     let threads = thread::available_parallelism().map_or(1, usize::from).min(items.len());
-    let take = || {
-        while let Some((place, item)) = take_next(&next, items) {
-            let made = work(item);
-            done.lock().expect("nobody panics here").push((place, made));
+    thread::scope(|scope| {
+        let (sender, done) = mpsc::channel();
+        for sender in vec![sender; threads] {
+            scope.spawn(move || {
+                while let Some((place, item)) = take_next(next, items)
+                    && sender.send((place, work(item))).is_ok()
+                {}
+            });
         }
-    };
-    thread::scope(|scope| (0..threads).for_each(|_| drop(scope.spawn(take))));
-    let mut done = done.into_inner().expect("nobody panics here");
-    done.sort_by_key(|(place, _)| *place);
-    done.into_iter().map(|(_, made)| made).collect()
+        let (mut early, mut due) = (BTreeMap::new(), 0);
+        for (place, made) in done {
+            early.insert(place, made);
+            while let Some(made) = early.remove(&due) {
+                due += 1;
+                take(made)?;
+            }
+        }
+        ControlFlow::Continue(())
+    })
 }
 
 fn take_next<'a, T>(next: &AtomicUsize, items: &'a [T]) -> Option<(usize, &'a T)> {

@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Parser, ValueHint};
 use hashslot::course::Folder;
-use hashslot_core::lab::{Answer, Ask, Lab, Request};
 use hashslot_core::lesson::{Lesson, render_all};
+use hashslot_core::study::link_to;
 use hashslot_core::view::counted;
 use hashslot_core::words::Document;
 
@@ -166,17 +166,8 @@ pub fn page_of(address: &str) -> Result<&str, Failure> {
 
 /// What stands behind the `#` of a link to a lesson at its beginning.
 pub fn link(file: &str, source: String) -> Result<String, Failure> {
-    let mut lab = Lab::new();
-    let mut answer = |ask| lab.handle(Request { id: 0, ask }).pop().map(|response| response.answer);
-    let file = Path::new(file).file_name().unwrap_or_default().to_string_lossy().into_owned();
-    if let Some(Answer::Refused { hint }) = answer(Ask::OpenText { file, source }) {
-        return Err(Failure::new(hint));
-    }
-    match answer(Ask::Link) {
-        Some(Answer::Link { text }) => Ok(text),
-        Some(Answer::Refused { hint }) => Err(Failure::new(hint)),
-        _ => Err(Failure::new("this lesson does not open: look at it with `hashslot serve`")),
-    }
+    let file = Path::new(file).file_name().unwrap_or_default().to_string_lossy();
+    link_to(&file, &source).map_err(Failure::new)
 }
 
 #[cfg(test)]

@@ -22,5 +22,7 @@ pub mod real;
 pub mod scripts;
 pub mod seeds;
 pub mod shape;
+#[cfg(all(unix, feature = "tools"))]
+pub mod steady;
 pub mod trials;
 pub mod user;

@@ -8,6 +8,7 @@ pub mod host;
 mod likeness;
 pub mod pair;
 pub mod usage;
+pub mod version;
 pub mod words;
 
 use std::env;
@@ -22,6 +23,7 @@ use std::time::{Duration, Instant};
 
 use bytes::{Bytes, BytesMut};
 use hashslot_core::data::{Reply, decode_reply, encode_call};
+use hashslot_core::node::Version;
 use hashslot_core::words::split_args;
 
 /// The words of a call; the first is the command's name.
@@ -55,6 +57,7 @@ pub struct Beginning<'a> {
     pub settings: &'a [(&'a str, &'a str)],
     /// The contents of nodes.conf.
     pub nodes_conf: Option<&'a str>,
+    pub version: Version,
 }
 
 /// A running server.
@@ -62,6 +65,7 @@ pub struct RealServer {
     child: Child,
     folder: PathBuf,
     port: u16,
+    version: Version,
 }
 
 impl RealServer {
@@ -72,13 +76,19 @@ impl RealServer {
 
     /// The same in no cluster, with a single database as every simulated one has.
     pub fn start_alone() -> Option<RealServer> {
+        RealServer::start_alone_of(Version::default())
+    }
+
+    /// The same of another version.
+    pub fn start_alone_of(version: Version) -> Option<RealServer> {
         let settings = &[("databases", "1")];
-        RealServer::start_with(Mode::Standalone, Beginning { settings, nodes_conf: None })
+        let beginning = Beginning { settings, version, ..Beginning::default() };
+        RealServer::start_with(Mode::Standalone, beginning)
     }
 
     /// The same, with a beginning of its own.
     pub fn start_with(mode: Mode, beginning: Beginning<'_>) -> Option<RealServer> {
-        if !RealServer::is_installed() {
+        if !is_here(beginning.version) {
             return None;
         }
         let server = (0..ATTEMPTS).find_map(|_| RealServer::launch(mode, beginning));
@@ -101,6 +111,10 @@ impl RealServer {
 
     pub fn port(&self) -> u16 {
         self.port
+    }
+
+    pub fn version(&self) -> Version {
+        self.version
     }
 
     pub fn connect(&self) -> Connection {
@@ -126,7 +140,7 @@ impl RealServer {
         let settings = settings.flat_map(|(name, value)| [format!("--{name}"), value.to_string()]);
         let port = free_port();
         let cluster = if mode == Mode::Cluster { "yes" } else { "no" };
-        let child = Command::new("redis-server")
+        let child = Command::new(version::program(beginning.version))
             .args(["--port", &port.to_string(), "--bind", "127.0.0.1", "--save", ""])
             .args(["--cluster-enabled", cluster, "--enable-debug-command", "yes"])
             .args(settings)
@@ -135,7 +149,7 @@ impl RealServer {
             .stdout(log)
             .spawn()
             .expect("a program that told its version starts");
-        let mut server = RealServer { child, folder, port };
+        let mut server = RealServer { child, folder, port, version: beginning.version };
         server.answers().then_some(server)
     }
 
@@ -169,6 +183,18 @@ impl Drop for RealServer {
         let _ = self.child.wait();
         let _ = fs::remove_dir_all(&self.folder);
     }
+}
+
+/// Whether the server of a version is here, said plainly if not.
+fn is_here(version: Version) -> bool {
+    if version == Version::default() {
+        return RealServer::is_installed();
+    }
+    let is_here = version::program(version).exists();
+    if !is_here {
+        skip(&format!("{version} is not in .tools/servers: .ci/newer"));
+    }
+    is_here
 }
 
 /// A new connection to whoever listens at this port.

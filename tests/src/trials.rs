@@ -1,6 +1,6 @@
 //! Trials of a failover: a master of six nodes dies at a random moment, and its replica takes over.
 
-use hashslot_core::node::Fact;
+use hashslot_core::node::{Fact, Version};
 use hashslot_core::words::{Dice, Span, Time};
 use hashslot_core::world::event::EventKind;
 use hashslot_core::world::step::Step;
@@ -23,15 +23,15 @@ fn phase_of(fact: &Fact) -> Option<usize> {
 }
 
 /// The stage of a trial.
-pub fn setup(seed: u64, node_timeout_ms: u64) -> Setup {
-    let mut setup = Setup { seed, ..Setup::default() };
+pub fn setup(version: Version, seed: u64, node_timeout_ms: u64) -> Setup {
+    let mut setup = Setup { seed, ..Setup::default() }.with_version(version);
     setup.config.node_timeout_ms = node_timeout_ms;
     setup
 }
 
 /// One trial on the simulator.
-pub fn simulated(seed: u64, node_timeout_ms: u64) -> Phases {
-    let mut world = World::formed(setup(seed, node_timeout_ms));
+pub fn simulated(version: Version, seed: u64, node_timeout_ms: u64) -> Phases {
+    let mut world = World::formed(setup(version, seed, node_timeout_ms));
     let mut trace = Trace::new(Level::Facts);
     let mut dice = Dice::new(seed, "the moment of the kill", 0);
     let quiet = QUIET_MS[0] + dice.below(QUIET_MS[1]);

@@ -2,15 +2,22 @@
 
     python3 tests/suites/measure.py SUITE TREE PROGRAM [PART...]
 
-SUITE is `redis` or `redis-py`. TREE is a copy of its source, with the tests: Redis 7.0.15 or
-redis-py 8.1.0. PROGRAM is the finished `hashslot`. A part is a unit such as `unit/type/set`, or a
-file such as `tests/test_cluster.py`; without one, all parts run that fit a cluster.
+SUITE is one of these. TREE is a copy of its source, with the tests:
 
-Both suites need redis-server and redis-cli. `redis` also needs tclsh, and `redis-py` needs pytest,
-pytest-asyncio and pytest-timeout in the Python that runs this file.
+    redis     Redis 7.0.15; needs tclsh
+    redis-py  redis-py 8.1.0; needs pytest, pytest-asyncio and pytest-timeout in the Python that
+              runs this file
+    ioredis   ioredis 6.0.0, after `npm install` there
+    redis-rs  redis-rs 1.6.0, after `cargo test --no-run --features cluster --test test_cluster`
+              in its folder `redis`
+
+PROGRAM is the finished `hashslot`. A part is a unit such as `unit/type/set`, or a file such as
+`tests/test_cluster.py`; without one, all parts run that fit a cluster. All need redis-server and
+redis-cli.
 """
 
 import argparse
+import contextlib
 import os
 import re
 import signal
@@ -21,12 +28,30 @@ import time
 from pathlib import Path
 from shutil import which
 
-from servers import FIRST_PORT, SIDES, enter_own_network
+from servers import FIRST_PORT, SIDES, empty_node, enter_own_network
 
 PART_SECONDS_MAX = 1800
 
 
-class Redis:
+class Suite:
+    """What most suites have in common."""
+
+    masters = 3
+    first_port = FIRST_PORT
+
+    def __init__(self, tree):
+        self.tree = tree
+
+    def nodes(self, side, program):
+        """The cluster for one part."""
+        return SIDES[side](program, self.masters, self.first_port)
+
+    def variables(self, _side):
+        """What the tests find in their environment."""
+        return {}
+
+
+class Redis(Suite):
     """Redis's own tests, with the flags that its CI gives for a cluster."""
 
     masters = 1
@@ -38,7 +63,7 @@ class Redis:
     failed = re.compile(r"\[(?:err|exception)\]: (.*?)(?: in tests/\S+)?")
 
     def __init__(self, tree):
-        self.tree = tree
+        super().__init__(tree)
         cli = tree / "src/redis-cli"
         if not cli.exists():
             cli.parent.mkdir(exist_ok=True)
@@ -54,15 +79,11 @@ class Redis:
         return ["./runtest", *at, *self.flags, *skipped, "--single", unit]
 
 
-class RedisPy:
+class RedisPy(Suite):
     """The tests of redis-py for clusters, on the number of nodes that its CI has."""
 
-    masters = 3
     passed = re.compile(r"\S+?::(\S.*) PASSED .*")
     failed = re.compile(r"\S+?::(\S.*) (?:FAILED|ERROR) .*")
-
-    def __init__(self, tree):
-        self.tree = tree
 
     def parts(self):
         return ["tests/test_cluster.py", "tests/test_asyncio/test_cluster.py"]
@@ -76,7 +97,49 @@ class RedisPy:
         return [*pytest, "--verbose", "--tb=short", *where, *chosen]
 
 
-SUITES = {"redis": Redis, "redis-py": RedisPy}
+class IoRedis(Suite):
+    """The tests of ioredis that need a cluster, which they look for on these ports."""
+
+    first_port = 3000
+    passed = re.compile(r"ok \d+ (.*)")
+    failed = re.compile(r"not ok \d+ (.*)")
+
+    def parts(self):
+        files = (self.tree / "test/cluster").glob("**/*.ts")
+        return sorted(str(file.relative_to(self.tree)) for file in files)
+
+    def command(self, file, _side):
+        mocha = self.tree / "node_modules/.bin/mocha"
+        return [str(mocha), "--no-experimental-strip-types", "--exit", "--reporter", "tap", file]
+
+    def variables(self, _side):
+        return {"TS_NODE_TRANSPILE_ONLY": "true", "NODE_ENV": "test"}
+
+
+class RedisRs(Suite):
+    """The tests of redis-rs for clusters. They start nodes themselves, a new cluster for each."""
+
+    passed = re.compile(r"test (\S+) \.\.\. ok")
+    failed = re.compile(r"test (\S+) \.\.\. FAILED")
+
+    def parts(self):
+        return ["test_cluster"]
+
+    def nodes(self, side, program):
+        return contextlib.nullcontext() if side == "real" else empty_node(program)
+
+    def command(self, name, _side):
+        cargo = ["cargo", "test", "--offline", "--features", "cluster", "--test", name]
+        return [*cargo, "--manifest-path", "redis/Cargo.toml", "--", "--test-threads=1"]
+
+    def variables(self, side):
+        # There, `redis-server` is a node of the simulated cluster.
+        simulated = Path(__file__).parent / "simulated"
+        path = os.environ["PATH"]
+        return {"PATH": path if side == "real" else f"{simulated}:{path}"}
+
+
+SUITES = {"redis": Redis, "redis-py": RedisPy, "ioredis": IoRedis, "redis-rs": RedisRs}
 
 
 def run(suite, part, side, log):
@@ -85,6 +148,7 @@ def run(suite, part, side, log):
         tests = subprocess.Popen(
             suite.command(part, side),
             cwd=suite.tree,
+            env={**os.environ, **suite.variables(side)},
             stdout=out,
             stderr=out,
             start_new_session=True,
@@ -131,7 +195,7 @@ def main():
         passed, failed, seconds = {}, {}, []
         for side in sides:
             started = time.monotonic()
-            with SIDES[side](options.program.resolve(), suite.masters):
+            with suite.nodes(side, options.program.resolve()):
                 log = logs / f"{part.replace('/', '-')}.{side}.log"
                 passed[side], failed[side] = run(suite, part, side, log)
             totals[side] += len(passed[side])

@@ -13,6 +13,8 @@ import tempfile
 import time
 
 FIRST_PORT = 16379
+# Where `hashslot ctl` looks.
+CONTROL_PORT = 7878
 INSIDE = "--inside"
 
 # Redis refuses these commands and settings by default, but its own tests need them.
@@ -34,15 +36,15 @@ def enter_own_network():
 
 
 @contextlib.contextmanager
-def real(_program, masters):
+def real(_program, masters, first_port=FIRST_PORT):
     """Real nodes: one that owns all slots, or `masters` with a replica each."""
-    ports = range(FIRST_PORT, FIRST_PORT + (1 if masters == 1 else 2 * masters))
+    ports = range(first_port, first_port + (1 if masters == 1 else 2 * masters))
     with contextlib.ExitStack() as nodes:
         for port in ports:
             command = ["redis-server", "--port", str(port), *REAL_SETTINGS]
             nodes.enter_context(started(command, port))
         if masters == 1:
-            ask(FIRST_PORT, "CLUSTER ADDSLOTSRANGE 0 16383")
+            ask(first_port, "CLUSTER ADDSLOTSRANGE 0 16383")
         else:
             create = ["redis-cli", "--cluster", "create", *(f"127.0.0.1:{port}" for port in ports)]
             create += ["--cluster-replicas", "1", "--cluster-yes"]
@@ -52,13 +54,22 @@ def real(_program, masters):
 
 
 @contextlib.contextmanager
-def hashslot(program, masters):
+def hashslot(program, masters, first_port=FIRST_PORT):
     """The same cluster, simulated by the finished program."""
     command = [program, "serve", "--redis", "--no-open", "--no-page", "--trace", "off"]
-    command += ["--first-port", str(FIRST_PORT)]
+    command += ["--first-port", str(first_port)]
     command += ["--standalone"] if masters == 1 else ["--masters", str(masters)]
+    with started(command, first_port):
+        wait_until("the cluster is ok", lambda: is_ok(first_port))
+        yield
+
+
+@contextlib.contextmanager
+def empty_node(program):
+    """A simulated node that knows nobody; `simulated/redis-server` starts others beside it."""
+    command = [program, "serve", "--redis", "--no-open", "--no-page", "--trace", "facts", "--empty"]
+    command += ["--nodes", "1", "--first-port", str(FIRST_PORT), "--port", str(CONTROL_PORT)]
     with started(command, FIRST_PORT):
-        wait_until("the cluster is ok", lambda: is_ok(FIRST_PORT))
         yield
 
 

@@ -403,6 +403,13 @@ fn a_lesson_that_is_no_text_is_a_mistake_with_a_place() {
 fn every_command_has_help_with_examples_and_exit_codes() {
     let commands = [
         "serve",
+        "capture",
+        "check",
+        "explore",
+        "export",
+        "events",
+        "odds",
+        "sweep",
         "run",
         "new",
         "test",

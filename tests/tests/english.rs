@@ -67,6 +67,7 @@ fn rare_facts() -> Vec<Fact> {
         Fact::FailIgnored { from, about: peer },
         Fact::FullSyncStarted { replica: addr, why: FullSyncReason::FirstSync },
         Fact::HandoverRefused { by: from, why: HandoverRefused::UnknownSender },
+        Fact::ElectionMoved { rank: 1, shards: 1, left_ms: 1_000 },
         Fact::RankRaised { rank: 1, added_ms: 1_000 },
         Fact::StateChanged { to: Health::Fail, why: StateReason::SlotUnassigned(slot) },
         Fact::UpdateIgnored { about, why: UpdateIgnored::AboutMyself },
@@ -75,6 +76,7 @@ fn rare_facts() -> Vec<Fact> {
         Fact::VoteIgnored { from, why: VoteIgnored::OldEpoch { vote: 1, election: 2 } },
         Fact::VoteIgnored { from, why: VoteIgnored::NoElection },
         Fact::VoteIgnored { from, why: VoteIgnored::NotAVoter },
+        Fact::VoteRefused { to, why: VoteRefused::JustStarted },
         Fact::VoteRefused { to, why: VoteRefused::OldEpoch { request: 1, mine: 2 } },
         Fact::VoteRefused { to, why: VoteRefused::IsMaster },
         Fact::VoteRefused { to, why: VoteRefused::SlotEpoch { slot, owner: 2, request: 1 } },
@@ -108,6 +110,7 @@ fn rare_hazards() -> Vec<Hazard> {
         lost(LostHow::Given),
         lost(LostHow::OutdatedMaster),
         Hazard::StaleRead { by, key: 1, value: None, acknowledged: 2 },
+        Hazard::StaleReplica { by, key: "price".into() },
         Hazard::LockHeldTwice { key: "lock".into(), first: "one".into(), second: "two".into() },
     ]
 }

@@ -5,6 +5,7 @@
 //! are those of 10 trials in which each was watched. With node-timeout 1000 ms there were 70
 //! trials, one after the other on one cluster: each kill after the last victim was back in step.
 
+use hashslot_core::node::Version;
 use hashslot_tests::seeds;
 use hashslot_tests::trials::simulated;
 
@@ -33,7 +34,7 @@ fn assert_near(name: &str, simulated: u64, real: u64, percent: u64) {
 
 #[test]
 fn a_failover_takes_as_long_as_on_the_real_server() {
-    let runs = seeds::play(200, |seed| simulated(seed, 2_000));
+    let runs = seeds::play(200, |seed| simulated(Version::Redis7, seed, 2_000));
     let sorted = |phase: usize| {
         let mut times: Vec<u64> = runs.iter().map(|run| run[phase]).collect();
         times.sort_unstable();
@@ -52,7 +53,7 @@ fn a_failover_takes_as_long_as_on_the_real_server() {
 fn with_half_the_node_timeout_it_is_as_on_the_real_server_too() {
     let mut real = TRIALS_1000;
     real.sort_unstable();
-    let mut times = seeds::play(200, |seed| simulated(seed, 1_000)[3]);
+    let mut times = seeds::play(200, |seed| simulated(Version::Redis7, seed, 1_000)[3]);
     times.sort_unstable();
     for (name, percent) in [("5th", 5), ("median", 50), ("95th", 95)] {
         assert_near(name, percentile(&times, percent), percentile(&real, percent), 10);

@@ -11,10 +11,11 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use hashslot::live::{Cluster, Program};
+use hashslot_core::node::Version;
 use hashslot_core::words::Dice;
 use hashslot_core::world::condition::Condition;
 use hashslot_core::world::step::{Line, Port};
-use hashslot_tests::live::program;
+use hashslot_tests::live::program_of;
 use hashslot_tests::ranks::{median, rank_test};
 use hashslot_tests::seeds;
 use hashslot_tests::trials::{QUIET_MS, setup, simulated};
@@ -42,8 +43,8 @@ fn trials() -> u64 {
 }
 
 /// One trial on real nodes: ms from the kill to the promotion.
-fn real(program: &Program, number: u64) -> u64 {
-    let cluster = Cluster::start(program, &setup(number, NODE_TIMEOUT_MS));
+fn real(program: &Program, version: Version, number: u64) -> u64 {
+    let cluster = Cluster::start(program, &setup(version, number, NODE_TIMEOUT_MS));
     let mut cluster = cluster.unwrap_or_else(|trouble| panic!("{trouble}"));
     let mut dice = Dice::new(number, "the moment of the kill", 0);
     thread::sleep(Duration::from_millis(QUIET_MS[0] + dice.below(QUIET_MS[1])));
@@ -59,25 +60,33 @@ fn real(program: &Program, number: u64) -> u64 {
     killed.elapsed().as_millis() as u64
 }
 
-fn real_trials(program: &Program, count: u64) -> Vec<u64> {
+fn real_trials(program: &Program, version: Version, count: u64) -> Vec<u64> {
     let mut times = Vec::new();
     for first in (0..count).step_by(AT_ONCE as usize) {
         let batch = first..count.min(first + AT_ONCE);
         thread::scope(|scope| {
             let running: Vec<_> =
-                batch.map(|number| scope.spawn(move || real(program, number))).collect();
+                batch.map(|number| scope.spawn(move || real(program, version, number))).collect();
             times.extend(running.into_iter().map(|one| one.join().expect("a trial panicked")));
         });
     }
     times
 }
 
+/// `PROFILE=valkey-9` compares one server only.
 #[test]
 fn a_failover_takes_as_long_on_real_nodes_as_on_simulated_ones() {
-    let Some(program) = program() else { return };
+    let named = std::env::var("PROFILE").ok();
+    let is_meant = |version: &Version| named.as_ref().is_none_or(|named| named == version.name());
+    Version::ALL.into_iter().filter(is_meant).for_each(compare);
+}
+
+fn compare(version: Version) {
+    let Some(program) = program_of(version) else { return };
     let count = trials();
-    let real = real_trials(&program, count);
-    let simulated = seeds::play(SIMULATED, |seed| simulated(seed, NODE_TIMEOUT_MS)[3]);
+    println!("{version}");
+    let real = real_trials(&program, version, count);
+    let simulated = seeds::play(SIMULATED, |seed| simulated(version, seed, NODE_TIMEOUT_MS)[3]);
     let (least, most) = (simulated.iter().min(), simulated.iter().max());
     let (&least, &most) = least.zip(most).expect("there are simulated trials");
     let probability = rank_test(&real, &simulated);
@@ -89,7 +98,7 @@ fn a_failover_takes_as_long_on_real_nodes_as_on_simulated_ones() {
     let range = least.saturating_sub(EARLIER_MS)..=most + LATER_MS;
     // A busy machine may be late once: such a trial is made again.
     let outside = (0..count).zip(&real).filter(|(_, time)| !range.contains(time));
-    let again: Vec<_> = outside.map(|(number, _)| self::real(&program, number)).collect();
+    let again: Vec<_> = outside.map(|(number, _)| self::real(&program, version, number)).collect();
     let outside: Vec<_> = again.iter().filter(|time| !range.contains(time)).collect();
     assert!(outside.is_empty(), "{outside:?} ms are outside of {range:?}");
     if count >= MANY {

@@ -69,6 +69,8 @@ fn any_opinion() -> impl Strategy<Value = Opinion> {
         Opinion::Fail,
         Opinion::Master,
         Opinion::Replica,
+        Opinion::Sdown,
+        Opinion::Odown,
     ])
 }
 
@@ -209,6 +211,7 @@ fn any_ask() -> impl Strategy<Value = Ask> {
         any_port().prop_map(Ask::Why),
         prop::option::of(any_port()).prop_map(Ask::Beliefs),
         Just(Ask::Writes),
+        Just(Ask::Invariants),
         Just(Ask::Digest),
         any_port().prop_map(Ask::NodesConf),
         any_port().prop_map(Ask::Facts),

@@ -75,12 +75,14 @@ const LAYERS: &[(&str, u8)] = &[
     ("port", 2),
     ("server", 3),
     ("cluster", 4),
+    ("sentinel", 4),
     ("node", 5),
     ("world", 6),
     ("lesson", 7),
     ("view", 7),
     ("explore", 7),
     ("lab", 8),
+    ("study", 9),
 ];
 
 /// How many files a folder of the core may have.

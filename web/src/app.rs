@@ -16,7 +16,7 @@ use crate::components::notice::Notice;
 use crate::components::says::Says;
 use crate::components::served::ServedColumn;
 use crate::components::share::Share;
-use crate::components::stage::StagePanel;
+use crate::components::stage::{StagePanel, signs};
 use crate::components::terminal::Terminal;
 use crate::components::timeline::Timeline;
 use crate::files::use_dropped_files;
@@ -128,6 +128,7 @@ fn parts(model: &Model, here: &Model, worlds: &Worlds) -> Html {
                 is_busy={model.is_busy} forming={model.forming.clone()} />
             if model.desk.sheet == Some(Sheet::Share) { <Share /> }
             if model.desk.sheet == Some(Sheet::Course) { <Course lessons={here.lessons.clone()} /> }
+            if model.desk.sheet == Some(Sheet::Signs) { { signs() } }
             if model.desk.sheet == Some(Sheet::Keys) {
                 <Keys shown={model.shown.clone()} pace={model.pace} />
             }

@@ -73,19 +73,26 @@ fn open(file: File, asker: Asker) {
 pub fn save(name: &str, text: &str) {
     let parts = Array::of1(&JsValue::from_str(text));
     let options = BlobPropertyBag::new();
-    options.set_type("text/plain");
+    // With the type of a text, some browsers add `.txt` to the name.
+    options.set_type("application/octet-stream");
     let saved = Blob::new_with_str_sequence_and_options(&parts, &options)
         .and_then(|blob| Url::create_object_url_with_blob(&blob))
         .and_then(|url| {
-            let link: HtmlAnchorElement = document().create_element("a")?.unchecked_into();
-            link.set_href(&url);
-            link.set_download(name);
-            body().append_child(&link)?;
-            link.click();
-            link.remove();
+            download(name, &url)?;
             Url::revoke_object_url(&url)
         });
     if let Err(error) = saved {
         gloo::console::error!("the file could not be saved", error);
     }
+}
+
+/// Lets the browser save what is at an address.
+pub fn download(name: &str, url: &str) -> Result<(), JsValue> {
+    let link: HtmlAnchorElement = document().create_element("a")?.unchecked_into();
+    link.set_href(url);
+    link.set_download(name);
+    body().append_child(&link)?;
+    link.click();
+    link.remove();
+    Ok(())
 }

@@ -13,10 +13,12 @@
 //!                                     <=WebSocket=>  lab: server
 //! ```
 //!
+//! The second file also has the sheet Study, which is an application of its own (`study`).
+//!
 //! The page holds no rule of Redis: it sends what a person asked for, and draws what came back.
 //! The Content-Security-Policy forbids inline styles, so components use classes and SVG attributes.
 
-// The whole build is a worker only.
+// The whole build draws nothing but the sheet Study.
 #![cfg_attr(feature = "whole", allow(dead_code))]
 
 mod app;
@@ -30,7 +32,10 @@ mod memory;
 mod model;
 mod moves;
 mod places;
+#[cfg(feature = "study")]
+mod study;
 mod texts;
+#[cfg(feature = "study")]
 pub mod trial;
 mod watching;
 pub mod wire;

@@ -105,6 +105,8 @@ pub enum Sheet {
     /// Whether to begin the whole course again.
     Course,
     Keys,
+    /// What the signs of the stage mean.
+    Signs,
 }
 
 /// Whether time moves by itself.

@@ -3,7 +3,8 @@
 //! Nothing on the page calls it. The clock is the worker's `performance.now()`, around these calls.
 
 use hashslot_core::words::{Span, Time};
-use hashslot_core::world::session::Session;
+use hashslot_core::world::Level;
+use hashslot_core::world::session::{Budget, Session};
 use hashslot_core::world::setup::Setup;
 use hashslot_core::world::step::{Line, Step};
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -21,6 +22,12 @@ impl Trial {
         let mut setup = Setup { seed: 1, masters: 3, replicas: 1, ..Setup::default() };
         setup.config.node_timeout_ms = 2_000;
         Trial { session: Session::new(setup) }
+    }
+
+    /// Half as many masters as nodes, the usual node timeout, and a trace without the messages.
+    pub fn large(nodes: u16) -> Trial {
+        let setup = Setup { masters: nodes / 2, ..Setup::default() };
+        Trial { session: Session::with(setup, Level::Facts, Budget::default()) }
     }
 
     /// Does a line as a lesson writes it, such as `$ workload 50/s`.

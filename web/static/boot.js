@@ -10,15 +10,32 @@ const SANDBOX =
   'files. Add allow-same-origin to the sandbox, or let the server send the header ' +
   '"Access-Control-Allow-Origin: *". Or open the lab in a tab of its own: ';
 
+const RETRY_AFTER_MS = 30000;
+let isLeaving = false;
+
+// Whether this tab has come again just now, for the same reason.
+function cameAgain() {
+  const key = "hashslot came again";
+  try {
+    const last = sessionStorage.getItem(key);
+    sessionStorage.setItem(key, Date.now());
+    return Date.now() - last < RETRY_AFTER_MS;
+  } catch {
+    return performance.getEntriesByType("navigation")[0]?.type === "reload";
+  }
+}
+
 function onTrouble(event) {
   const boot = document.querySelector(".boot");
   const isPart = event.target === window || event.target.matches("script, [rel=stylesheet]");
   // What goes wrong later is said by the page itself.
-  if (!boot || !isPart) return;
+  if (!boot || !isPart || isLeaving) return;
   const isSandboxed = origin === "null";
   // Between two versions of the server it is enough to come again.
-  const [arrival] = performance.getEntriesByType("navigation");
-  if (!isSandboxed && arrival?.type !== "reload") return location.reload();
+  if (!isSandboxed && !cameAgain()) {
+    isLeaving = true;
+    return location.reload();
+  }
   boot.role = "alert";
   boot.textContent = isSandboxed ? SANDBOX : TROUBLE;
   if (!isSandboxed) return;

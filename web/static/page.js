@@ -29,6 +29,18 @@ async function offer() {
   }
 }
 
+// The button Study calls this.
+globalThis.openStudy = async (run, hint, elapsed, tell) => {
+  const button = document.getElementById("study");
+  button.ariaBusy = "true";
+  try {
+    await (await import("./study.js?BUILD_OF_THE_SITE")).open(run, hint, elapsed, tell);
+  } catch {
+    tell("Study cannot be loaded now: check the network, and reload the page.");
+  }
+  button.ariaBusy = null;
+};
+
 const offered = offer();
 await init({ module_or_path: fetch("hashslot_bg.wasm?BUILD_OF_THE_SITE") });
 if (build !== "BUILD_OF_THE_SITE" || !isOfBuild(build)) throw new Error("files of two builds");

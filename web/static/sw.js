@@ -8,7 +8,7 @@ const FIRST = "hashslot";
 const SCRIPTS = ["boot.js", "page.js", "worker.js", "hashslot.js"];
 const PARTS = ["favicon.svg", "lab.css", "hashslot_bg.wasm", ...SCRIPTS];
 // These are kept once they were needed.
-const SELDOM = ["whole.js", "whole_bg.wasm", "lessons.js"];
+const SELDOM = ["whole.js", "whole_bg.wasm", "study.js", "study.css", "lessons.js"];
 const LIST = "lessons.html";
 const FILES = ["./", ...PARTS.map((part) => `${part}?${BUILD}`)];
 // The page asks for a lesson by its checksum, and refuses the text of another build.

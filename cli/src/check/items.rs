@@ -161,8 +161,8 @@ fn bus_port(node: &Node) -> u32 {
 
 #[cfg(test)]
 mod tests {
-    use super::super::node::Release;
     use super::*;
+    use crate::release::Release;
 
     fn node(settings: &[(&str, &str)]) -> Node {
         let settings = settings.iter().map(|&(name, value)| (name.to_owned(), value.to_owned()));

@@ -6,22 +6,20 @@
 //! |---|---|
 //! | `items` | the checklist, as lesson 22 has it, and when an item is open |
 //! | `node` | what a node says of its settings and users |
-//! | `line` | the connection: a plain one, or one with TLS |
 
 mod items;
-mod line;
 mod node;
 
 use std::path::PathBuf;
 
-use clap::{Args, Parser, ValueHint};
+use clap::{Parser, ValueHint};
 use hashslot::live::{Endpoint, Login, Topology};
 use serde::Serialize;
 
 use crate::failure::Failure;
+use crate::line::{Line, Tls};
 use crate::terminal::{Ink, Terminal, harmless};
 use items::ITEMS;
-use line::Line;
 use node::Node;
 
 const EXAMPLES: &str = "\
@@ -56,23 +54,6 @@ pub struct CheckArgs {
     /// Print one JSON object
     #[arg(long)]
     json: bool,
-}
-
-/// How to speak with nodes that want TLS.
-#[derive(Clone, Debug, Args)]
-struct Tls {
-    /// Use TLS; needs the program redis-cli, version 7.0 or newer
-    #[arg(long)]
-    tls: bool,
-    /// The certificate of the authority that has signed those of the nodes
-    #[arg(long, value_name = "FILE", requires = "tls", value_hint = ValueHint::FilePath)]
-    cacert: Option<PathBuf>,
-    /// Your own certificate
-    #[arg(long, value_name = "FILE", requires = "tls", value_hint = ValueHint::FilePath)]
-    cert: Option<PathBuf>,
-    /// The key of your own certificate
-    #[arg(long, value_name = "FILE", requires = "tls", value_hint = ValueHint::FilePath)]
-    key: Option<PathBuf>,
 }
 
 /// An item of the checklist, and where it is open.

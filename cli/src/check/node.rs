@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use hashslot::live::Trouble;
 use hashslot_core::data::Reply;
 
-use super::line::Line;
+use crate::line::Line;
+use crate::release::Release;
 
 /// What ordinary users should not be able to say, each in a call that [`ACL DRYRUN`] takes.
 ///
@@ -39,12 +40,6 @@ pub struct User {
     pub may_all: bool,
     /// The dangerous commands that this user may say.
     pub dangerous: Vec<&'static str>,
-}
-
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Release {
-    pub is_valkey: bool,
-    pub version: String,
 }
 
 impl Node {
@@ -94,28 +89,6 @@ impl User {
     }
 }
 
-impl Release {
-    /// Reads what INFO says of the server. Valkey names a version of Redis, too.
-    fn read(info: &str) -> Release {
-        let field = |name: &str| {
-            let mut lines = info.lines().filter_map(|line| line.trim_end().split_once(':'));
-            lines.find(|(known, _)| *known == name).map(|(_, value)| value.to_owned())
-        };
-        match field("valkey_version") {
-            Some(version) => Release { is_valkey: true, version },
-            None => {
-                Release { is_valkey: false, version: field("redis_version").unwrap_or_default() }
-            }
-        }
-    }
-
-    /// The first two numbers of the version.
-    pub fn line(&self) -> (u32, u32) {
-        let mut numbers = self.version.split('.').map(|part| part.parse().unwrap_or(0));
-        (numbers.next().unwrap_or(0), numbers.next().unwrap_or(0))
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -129,12 +102,5 @@ mod tests {
         assert!(app.needs_password && !app.may_all);
         assert!(!User::read("user app on #2d7116 ~* &* +@all -@dangerous").unwrap().may_all);
         assert_eq!(User::read("user default off nopass ~* &* +@all"), None);
-    }
-
-    #[test]
-    fn a_release_of_valkey_is_not_taken_for_one_of_redis() {
-        let release = Release::read("# Server\r\nredis_version:7.2.4\r\nvalkey_version:9.1.2\r\n");
-        assert_eq!((release.is_valkey, release.line()), (true, (9, 1)));
-        assert_eq!(Release::read("redis_version:7.0.15").line(), (7, 0));
     }
 }

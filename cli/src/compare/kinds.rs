@@ -26,10 +26,15 @@ const HOUSEKEEPING: &[&str] = &[
     "No cluster configuration found",
 ];
 
-/// A line without its numbers and ids; `None` if it is housekeeping.
+const BEFORE_DATE: &str = "Next failover delay: I will not start a failover before";
+
+/// A line without its numbers, ids and dates; `None` if it is housekeeping.
 pub fn kind_of(text: &str) -> Option<String> {
     if HOUSEKEEPING.iter().any(|lead| text.starts_with(lead)) {
         return None;
+    }
+    if text.starts_with(BEFORE_DATE) {
+        return Some(format!("{BEFORE_DATE} <date>"));
     }
     let mut kind = String::new();
     for word in text.split(' ') {

@@ -30,6 +30,9 @@ pub enum Aspect {
     Info,
 }
 
+/// The part of CLUSTER SHARDS that says whether shards have ids.
+pub const SHARD_IDS: &str = "ids of shards";
+
 /// What is seen at one moment.
 pub type Look = BTreeMap<Place, String>;
 
@@ -49,7 +52,7 @@ const ROWS: &[Row] = &[
     Row { aspect: Aspect::Role, words: &["ROLE"], parts: |reply| vec![whole(reply)] },
     Row { aspect: Aspect::Nodes, words: &["CLUSTER", "NODES"], parts: lines_by_address },
     Row { aspect: Aspect::Slots, words: &["CLUSTER", "SLOTS"], parts: items },
-    Row { aspect: Aspect::Shards, words: &["CLUSTER", "SHARDS"], parts: items },
+    Row { aspect: Aspect::Shards, words: &["CLUSTER", "SHARDS"], parts: shards },
     Row {
         aspect: Aspect::Info,
         words: &["INFO", "replication"],
@@ -174,6 +177,21 @@ fn items(reply: &Reply) -> Vec<(String, String)> {
         _ => String::new(),
     };
     items.iter().map(|item| (about(item), flat(item))).collect()
+}
+
+/// The shards; that they have ids is a part of its own, since only some servers tell them.
+fn shards(reply: &Reply) -> Vec<(String, String)> {
+    let Reply::Array(mut shards) = reply.clone() else { return vec![whole(reply)] };
+    let mut ids = None;
+    for shard in &mut shards {
+        if let Reply::Array(fields) = shard
+            && let Some(at) = fields.iter().position(|name| *name == Reply::bulk("id"))
+        {
+            fields.drain(at..fields.len().min(at + 2));
+            ids = Some((SHARD_IDS.to_owned(), "shown".to_owned()));
+        }
+    }
+    items(&Reply::Array(shards)).into_iter().chain(ids).collect()
 }
 
 /// A reply on one line.

@@ -31,11 +31,18 @@ const ROWS: &[(&[&str], Mask)] = &[
     (&["cluster", "info"], |reply| text(reply, cluster_info)),
     (&["cluster", "slots"], |reply| list_of(reply, sort_replicas)),
     (&["cluster", "shards"], |reply| list_of(reply, shard)),
+    (&["cluster", "myshardid"], present),
+    (&["cluster", "getslotmigrations"], |reply| list_of(reply, slot_migration)),
     (&["cluster", "links"], |reply| list_of(reply, link)),
     (&["config", "get"], settings),
     (&["pubsub", "channels"], |reply| list_of(reply, |item| item)),
     (&["pubsub", "shardchannels"], |reply| list_of(reply, |item| item)),
     (&["role"], role),
+    (&["sentinel", "master"], instance),
+    (&["sentinel", "masters"], |reply| list_of(reply, instance)),
+    (&["sentinel", "replicas"], |reply| list_of(reply, instance)),
+    (&["sentinel", "slaves"], |reply| list_of(reply, instance)),
+    (&["sentinel", "sentinels"], |reply| list_of(reply, instance)),
     (&["hello"], |reply| fields(reply, &["id"])),
     (&["info"], |reply| text(reply, info)),
     (&["keys"], |reply| list_of(reply, |item| item)),
@@ -206,7 +213,26 @@ fn sort_replicas(run: Reply) -> Reply {
     }
 }
 
+/// What a Sentinel knows of somebody, without ages, offsets and the id of a process.
+fn instance(instance: Reply) -> Reply {
+    #[rustfmt::skip]
+    const PASSING: &[&str] = &[
+        "runid", "link-pending-commands", "last-ping-sent", "last-ok-ping-reply", "last-ping-reply",
+        "s-down-time", "o-down-time", "info-refresh", "role-reported-time", "last-hello-message",
+        "master-link-down-time", "slave-repl-offset",
+    ];
+    fields(instance, PASSING)
+}
+
+/// Without its random name, its times and its measures.
+fn slot_migration(job: Reply) -> Reply {
+    let times = ["create_time", "last_update_time", "last_ack_time"];
+    fields(fields(job, &times), &["name", "cow_size", "remaining_repl_size"])
+}
+
+/// Without its random id, if it has one.
 fn shard(shard: Reply) -> Reply {
+    let shard = fields(shard, &["id"]);
     let nodes = |nodes: Reply| list_of(nodes, |node| fields(node, &["replication-offset"]));
     match shard {
         Reply::Array(parts) => Reply::Array(
@@ -259,6 +285,9 @@ fn fields(reply: Reply, names: &[&str]) -> Reply {
 /// ROLE without offsets: of a master and of each of its replicas, or of a replica.
 fn role(reply: Reply) -> Reply {
     let Reply::Array(mut parts) = reply else { return reply };
+    if parts.first() == Some(&Reply::bulk("sentinel")) {
+        return Reply::Array(parts);
+    }
     if parts.first() == Some(&Reply::bulk("slave")) {
         parts.iter_mut().skip(4).for_each(|offset| *offset = Reply::Integer(0));
         return Reply::Array(parts);
@@ -293,6 +322,9 @@ const INFO_COMPARED: &[&str] = &[
     "repl_backlog_active",
     "repl_backlog_size",
     "db0",
+    "sentinel_masters",
+    "sentinel_tilt",
+    "master0",
 ];
 
 /// INFO: all names in their order, and the values that follow from the script.

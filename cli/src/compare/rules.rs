@@ -32,6 +32,7 @@ const REPLICATION: &str = "Replication";
 const PUBSUB: &str = "Pub/sub";
 const DISK: &str = "Restart and disk";
 const COMMANDS: &str = "Commands and replies";
+const ALONE: &str = "Without a cluster";
 const NETWORK: &str = "The network";
 
 static LINKS: Rule = rule(BUS, "Each node opens one link to every node that it knows");
@@ -42,6 +43,8 @@ static PFAIL: Rule = rule(PINGS, "PFAIL: a ping is pending");
 static FAIL: Rule = rule(PINGS, "PFAIL becomes FAIL when a majority of the masters agrees");
 static FAIL_MESSAGE: Rule = rule(PINGS, "A node accepts a FAIL message from any known node");
 static FAIL_ENDS: Rule = rule(PINGS, "FAIL ends when the failed node answers again");
+static SDOWN: Rule = rule(ALONE, "SDOWN: a ping has no good reply");
+static ODOWN: Rule = rule(ALONE, "ODOWN: a quorum of Sentinels");
 static EPOCH: Rule = rule(EPOCHS, "The current epoch is the greatest epoch");
 static COLLISION: Rule = rule(EPOCHS, "If two masters have the same config epoch");
 static CLAIM: Rule = rule(EPOCHS, "A slot moves to the master that claims it");
@@ -92,6 +95,8 @@ pub fn all() -> Vec<&'static Rule> {
         &FAIL,
         &FAIL_MESSAGE,
         &FAIL_ENDS,
+        &SDOWN,
+        &ODOWN,
         &EPOCH,
         &COLLISION,
         &CLAIM,
@@ -278,9 +283,13 @@ pub(super) fn explained_by(found: &Found) -> Option<&'static Rule> {
         begins(&["Connecting to MASTER"])
             && logged.iter().any(|one| one.text.starts_with(LATE_PASSWORD))
     };
+    // A leader may switch to the new master one tick before it would have removed ODOWN.
+    let is_odown_race = matches!(&found.expected[..], [line] if line.starts_with("-odown "))
+        && found.taken.came.logged.iter().any(|one| one.text.starts_with("+failover-end "));
     match found.kind {
         Kind::Log if begins(LEFT_OUT) || is_next_round() => Some(&LOG),
         Kind::Log if (begins(DYING) || is_reset_link) && found.is_after_kill => Some(&DEATH),
+        Kind::Log if is_odown_race => Some(&ODOWN),
         Kind::Log | Kind::Reply | Kind::Timing | Kind::View => None,
     }
 }
@@ -311,6 +320,8 @@ fn of_condition(condition: &Condition) -> &'static Rule {
         Condition::IsMaster(_) => &DELAY,
         Condition::IsReplica { .. } => &UPDATE,
         Condition::Knows { .. } => &MEET,
+        Condition::Sees { what: Opinion::Sdown, .. } => &SDOWN,
+        Condition::Sees { what: Opinion::Odown, .. } => &ODOWN,
         Condition::Sees { what: Opinion::Pfail, .. } => &PFAIL,
         Condition::Sees { what: Opinion::Fail, .. } => &FAIL,
         Condition::Sees { what: Opinion::Ok, .. } => &FAIL_ENDS,

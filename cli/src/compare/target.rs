@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use hashslot_core::data::Reply;
-use hashslot_core::lesson::Lesson;
+use hashslot_core::lesson::{Lesson, Version};
 use hashslot_core::words::Span;
 use hashslot_core::world::step::{ClientName, Line, Port, Step};
 
@@ -59,7 +59,9 @@ pub fn real(
     pace: Pace,
     mut tell: impl FnMut(usize, &Line),
 ) -> Result<Recording, Stopped> {
-    let mut side = Side { seen: BTreeMap::new(), target };
+    // The simulated nodes write their logs in the words of Redis 7.0.
+    let reads_logs = lesson.front.version == Version::default();
+    let mut side = Side { seen: BTreeMap::new(), reads_logs, target };
     side.skip_logs();
     record(lesson, pace, |line, action| {
         tell(line, action);
@@ -72,6 +74,7 @@ struct Side<'a, T> {
     target: &'a mut T,
     /// How many lines of each log are filed already.
     seen: BTreeMap<Port, usize>,
+    reads_logs: bool,
 }
 
 impl<T: Stage> Side<'_, T> {
@@ -95,7 +98,7 @@ impl<T: Stage> Side<'_, T> {
         came.said.push(said);
         let (ports, target) = (self.target.ports(), &mut *self.target);
         came.looks.push(look(&ports, |port, words| target.ask(port, words)));
-        if lets_time_pass(action) {
+        if self.reads_logs && lets_time_pass(action) {
             let logged = self.new_lines();
             came.has_logs = logged.is_some();
             came.logged = logged.unwrap_or_default();

@@ -58,6 +58,7 @@ impl Cluster {
     /// Starts the nodes of a setup on a target, and forms its cluster.
     pub fn on(target: &Target, setup: &Setup, mut options: Options) -> Result<Cluster, Trouble> {
         options.settings.splice(0..0, settings::of_a_setup(setup));
+        options.sentinels = setup.sentinel_ports();
         let mut cluster = Cluster {
             clients: Clients::new(setup.patience, None),
             admin: Admin::default(),
@@ -81,6 +82,10 @@ impl Cluster {
     /// The nodes, for what no line of a script says.
     pub fn nodes_mut(&mut self) -> &mut dyn Nodes {
         &mut *self.nodes
+    }
+
+    pub fn setup(&self) -> &Setup {
+        self.namesakes.setup()
     }
 
     pub fn names(&self) -> &Names {
@@ -265,10 +270,12 @@ impl Cluster {
         let place = self.nodes.place(port).ok_or_else(silent)?;
         let door = self.nodes.door(port).ok_or_else(silent)?;
         self.names.add_node(port, *place.ip(), door);
-        if !self.namesakes.setup().config.cluster_enabled.is_on() {
-            return Ok(());
-        }
-        let id = self.ask_text(port, &["CLUSTER", "MYID"]).ok_or_else(silent)?;
+        let family = match self.setup().sentinel_ports().contains(&port.number()) {
+            true => "SENTINEL",
+            false if self.setup().config.cluster_enabled.is_on() => "CLUSTER",
+            false => return Ok(()),
+        };
+        let id = self.ask_text(port, &[family, "MYID"]).ok_or_else(silent)?;
         let id = NodeId::parse(id.as_bytes()).ok_or_else(silent)?;
         self.ids.insert(port, id);
         if let Some(namesake) = self.namesakes.node(port) {

@@ -10,9 +10,9 @@ use std::time::{Duration, Instant};
 
 use hashslot_core::data::Reply;
 use hashslot_core::words::SLOT_COUNT;
-use hashslot_core::world::Setup;
 use hashslot_core::world::setup::slots_of;
 use hashslot_core::world::step::Port;
+use hashslot_core::world::{Setup, sentinels};
 
 use super::settings::PING_PERIOD;
 use super::{Cluster, Trouble, stop};
@@ -32,6 +32,9 @@ pub fn found(cluster: &mut Cluster, setup: &Setup) -> Result<(), Trouble> {
         return Ok(());
     }
     let ports = cluster.nodes().ports();
+    if setup.sentinels > 0 {
+        return found_with_sentinels(cluster, setup, ports[0]);
+    }
     set_pauses(cluster, &ports, ["0", "1"])?;
     join(cluster, setup, &ports)?;
     let all_joined =
@@ -41,6 +44,22 @@ pub fn found(cluster: &mut Cluster, setup: &Setup) -> Result<(), Trouble> {
     let all_in_step = |cluster: &mut Cluster| is_in_step(cluster, setup, &ports);
     wait_until(cluster, "all replicas are up to date", all_in_step)?;
     set_pauses(cluster, &ports, ["5", &setup.config.repl_ping_period_s.to_string()])
+}
+
+fn found_with_sentinels(cluster: &mut Cluster, setup: &Setup, first: Port) -> Result<(), Trouble> {
+    let master = cluster.nodes().place(first);
+    let master = master.ok_or_else(|| Trouble::new("a stage needs a node"))?;
+    set_pauses(cluster, &[first], ["0", "1"])?;
+    for round in sentinels::founding(setup, &master.ip().to_string()) {
+        for (port, words) in &round.orders {
+            order(cluster, *port, &words.iter().map(String::as_str).collect::<Vec<_>>())?;
+        }
+        for condition in &round.until {
+            wait_until(cluster, &condition.to_string(), |cluster| cluster.holds(condition))?;
+        }
+    }
+    cluster.let_pass(sentinels::LINKED_WITHIN);
+    set_pauses(cluster, &[first], ["5", &setup.config.repl_ping_period_s.to_string()])
 }
 
 fn set_pauses(cluster: &mut Cluster, ports: &[Port], values: [&str; 2]) -> Result<(), Trouble> {

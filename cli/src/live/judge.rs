@@ -9,9 +9,10 @@ use std::time::{Duration, Instant};
 use hashslot_core::data::Reply;
 use hashslot_core::words::{NodeId, Span};
 use hashslot_core::world::condition::{Condition, Opinion};
+use hashslot_core::world::sentinels::are_settled;
 use hashslot_core::world::step::Port;
 
-use super::{Cluster, Row, Standing, Topology, Trouble, Verdict, stop};
+use super::{Cluster, Row, Standing, Topology, Trouble, Verdict, sighting, stop};
 
 /// How often a condition is asked for.
 const POLL: Duration = Duration::from_millis(5);
@@ -24,6 +25,9 @@ pub trait Witness {
     fn id_of(&self, node: Port) -> Option<NodeId>;
     /// A node's reply; nothing if it does not run.
     fn reply(&mut self, node: Port, words: &[&str]) -> Option<Reply>;
+    fn is_sentinel(&self, _node: Port) -> bool {
+        false
+    }
 }
 
 impl Cluster {
@@ -50,6 +54,10 @@ impl Witness for Cluster {
 
     fn reply(&mut self, node: Port, words: &[&str]) -> Option<Reply> {
         self.ask_node(node, words)
+    }
+
+    fn is_sentinel(&self, node: Port) -> bool {
+        self.setup().sentinel_ports().contains(&node.number())
     }
 }
 
@@ -91,6 +99,12 @@ fn judge(witness: &mut impl Witness, condition: &Condition) -> Option<bool> {
         Condition::IsMaster(node) => role(witness, node)?.master.is_none(),
         Condition::IsReplica { node, of: None } => role(witness, node)?.master.is_some(),
         Condition::IsReplica { node, of: Some(of) } => role(witness, node)?.master == Some(of),
+        Condition::Knows { by, of } if witness.is_sentinel(by) => {
+            sighting::flags(witness, by, of).is_some()
+        }
+        Condition::Sees { by, of, what } if witness.is_sentinel(by) => {
+            sighting::sees(&sighting::flags(witness, by, of)?, what)
+        }
         Condition::Knows { by, of } => !belief(witness, by, of)?.has("handshake"),
         Condition::Sees { by, of, what } => sees(&belief(witness, by, of)?, what),
         Condition::SeesOwner { by, owner, slot } => belief(witness, by, owner)?.owns(slot),
@@ -142,6 +156,11 @@ fn state(witness: &mut impl Witness, node: Port) -> Option<String> {
 
 fn is_settled(witness: &mut impl Witness) -> bool {
     let running = witness.running();
+    let (sentinels, servers): (Vec<Port>, Vec<Port>) =
+        running.iter().partition(|&&port| witness.is_sentinel(port));
+    if !sentinels.is_empty() {
+        return are_settled(&sentinels, &servers, |condition| holds(witness, &condition));
+    }
     let views: Option<Vec<Topology>> =
         running.into_iter().map(|port| topology(witness, port)).collect();
     match views.as_deref() {
@@ -176,6 +195,7 @@ fn sees(row: &Row, what: Opinion) -> bool {
         Opinion::Fail => row.has("fail"),
         Opinion::Master => row.has("master"),
         Opinion::Replica => row.has("slave"),
+        Opinion::Sdown | Opinion::Odown => false,
     }
 }
 

@@ -48,6 +48,7 @@ mod program;
 mod reaper;
 mod roll;
 mod settings;
+mod sighting;
 pub mod stop;
 mod target;
 mod tongue;

@@ -39,6 +39,8 @@ pub struct Options {
     /// Further settings, as in redis.conf.
     pub settings: Vec<(String, String)>,
     pub afterwards: Afterwards,
+    /// The ports of the nodes that start as Sentinels.
+    pub sentinels: std::ops::Range<u16>,
 }
 
 impl Default for Options {
@@ -48,6 +50,7 @@ impl Default for Options {
             persistence: Persistence::Keep,
             settings: Vec::new(),
             afterwards: Afterwards::Remove,
+            sentinels: 0..0,
         }
     }
 }

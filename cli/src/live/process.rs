@@ -31,7 +31,12 @@ pub struct Process {
 
 impl Process {
     /// Starts a server in a folder; it answers a little later.
-    pub fn spawn(program: &Program, folder: &Path, settings: &str) -> Result<Process, Trouble> {
+    pub fn spawn(
+        program: &Program,
+        folder: &Path,
+        settings: &str,
+        flags: &[&str],
+    ) -> Result<Process, Trouble> {
         let launch = || -> io::Result<Child> {
             fs::create_dir_all(folder)?;
             // What CONFIG REWRITE has written is what the next start begins with.
@@ -43,6 +48,7 @@ impl Process {
             let log = log.create(true).append(true).open(folder.join(LOG))?;
             Command::new(program.path())
                 .arg(SETTINGS)
+                .args(flags)
                 .current_dir(folder)
                 .stdin(Stdio::null())
                 .stdout(log.try_clone()?)

@@ -97,7 +97,8 @@ impl Processes {
 
     fn spawn(&mut self, port: Port, ip: Ipv4Addr) -> Verdict {
         let folder = self.node_folder(port);
-        let process = Process::spawn(&self.program, &folder, &self.settings(port, ip))?;
+        let flags = settings::flags(port, &self.options);
+        let process = Process::spawn(&self.program, &folder, &self.settings(port, ip), flags)?;
         self.reaper.begun(process.pid());
         self.running.insert(port, process);
         Ok(())

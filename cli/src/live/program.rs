@@ -4,13 +4,13 @@ use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use hashslot_core::node::Version;
+
 use super::Trouble;
 
 /// The variable that names another redis-server than the one on the PATH.
 const VARIABLE: &str = "HASHSLOT_REDIS_SERVER";
 const NAME: &str = "redis-server";
-/// The version that is compared with.
-const WANTED: &str = "7.0.";
 
 /// The first major version that has all that a stage needs: `enable-debug-command` and
 /// `bind-source-addr`, CLUSTER ADDSLOTSRANGE, LINKS and SHARDS.
@@ -24,33 +24,33 @@ pub struct Program {
 }
 
 impl Program {
-    /// The redis-server of this machine, if it is one of 7.0.
-    pub fn find() -> Result<Program, Trouble> {
-        let path = env::var_os(VARIABLE).map_or_else(|| PathBuf::from(NAME), PathBuf::from);
-        Program::at(&path)
+    /// The redis-server of this machine, if it is the one whose rules are simulated.
+    pub fn find(simulated: Version) -> Result<Program, Trouble> {
+        Program::at(&path_of_this_machine(), simulated)
     }
 
     /// The redis-server of this machine, of whatever version.
     pub fn find_any() -> Result<Program, Trouble> {
-        let path = env::var_os(VARIABLE).map_or_else(|| PathBuf::from(NAME), PathBuf::from);
-        Program::of_any_version(&path)
+        Program::of_any_version(&path_of_this_machine())
     }
 
-    /// The same for the program at this path, if it is one of 7.0.
-    pub fn at(path: &Path) -> Result<Program, Trouble> {
+    /// The program at this path, if it is the one whose rules are simulated.
+    pub fn at(path: &Path, simulated: Version) -> Result<Program, Trouble> {
         let program = Program::of_any_version(path)?;
-        match program.is_compared() {
+        match simulated.includes(&program.version) {
             true => Ok(program),
             false => Err(Trouble::new(format!(
-                "{} has version {}, but hashslot simulates 7.0: set {VARIABLE} to the \
-                 path of a redis-server 7.0",
+                "{} has version {}, but the simulated nodes follow {}: set {VARIABLE} to the path \
+                 of such a server",
                 path.display(),
-                program.version
+                program.version,
+                simulated.title()
             ))),
         }
     }
 
-    fn of_any_version(path: &Path) -> Result<Program, Trouble> {
+    /// The program at this path, of whatever version.
+    pub fn of_any_version(path: &Path) -> Result<Program, Trouble> {
         let shown = path.display();
         let output = Command::new(path).arg("--version").output().map_err(|error| {
             Trouble::new(format!(
@@ -79,15 +79,14 @@ impl Program {
         &self.path
     }
 
-    /// Whether it is of the version that is simulated here.
-    pub fn is_compared(&self) -> bool {
-        self.version.starts_with(WANTED)
-    }
-
     /// Such as `7.0.15`.
     pub fn version(&self) -> &str {
         &self.version
     }
+}
+
+fn path_of_this_machine() -> PathBuf {
+    env::var_os(VARIABLE).map_or_else(|| PathBuf::from(NAME), PathBuf::from)
 }
 
 /// The version in what `redis-server --version` says.

@@ -22,11 +22,16 @@ pub fn of_a_setup(setup: &Setup) -> Vec<(String, String)> {
     settings
 }
 
+/// What follows the name of redis.conf on the command line of a node.
+pub fn flags(port: Port, options: &Options) -> &'static [&'static str] {
+    if options.sentinels.contains(&port.number()) { &["--sentinel"] } else { &[] }
+}
+
 /// What redis.conf says of a node: names and values, those that were asked for last.
 pub fn of_a_node(port: Port, options: &Options) -> Vec<(String, String)> {
     let keeps = match options.persistence {
-        Persistence::Keep => "yes",
-        Persistence::Nothing => "no",
+        Persistence::Keep if !options.sentinels.contains(&port.number()) => "yes",
+        Persistence::Keep | Persistence::Nothing => "no",
     };
     let number = port.to_string();
     let own: [(&str, &str); 8] = [

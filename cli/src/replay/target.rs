@@ -12,6 +12,7 @@ use hashslot::live::{
 };
 use hashslot_core::lab::{SHELF, setup_of};
 use hashslot_core::lesson::Lesson;
+use hashslot_core::node::Profile;
 use hashslot_core::words::quote_arg;
 use hashslot_core::world::World;
 
@@ -124,7 +125,7 @@ fn on_stage(
     let mut cluster = cluster.map_err(unable)?;
     let simulated = simulated.map_err(stopped)?;
     plan.against.version = version_of(&mut cluster);
-    plan.against.warnings.extend(not_compared(&plan.against.version));
+    plan.against.warnings.extend(not_compared(&plan.against.version, &setup.profile));
     let report =
         compare(plan, &simulated, &mut cluster, |line, action| progress.line(line, action));
     let report = report.map_err(stopped)?;
@@ -135,12 +136,12 @@ fn on_stage(
     Ok(report)
 }
 
-/// The version of Redis that the nodes themselves state.
+/// The version of Valkey or Redis that the nodes themselves state.
 fn version_of(cluster: &mut Cluster) -> String {
     let lowest = cluster.nodes().ports().into_iter().min();
     let info = lowest.and_then(|port| cluster.ask_text(port, &["INFO", "server"]));
-    let line = info.as_deref().unwrap_or_default().lines();
-    let version = line.filter_map(|line| line.strip_prefix("redis_version:")).next();
+    let stated = |name| info.as_deref()?.lines().find_map(|line| line.strip_prefix(name));
+    let version = stated("valkey_version:").or_else(|| stated("redis_version:"));
     version.unwrap_or("unknown").trim().to_owned()
 }
 
@@ -194,7 +195,7 @@ fn warnings(captured: &Captured, twin: &World) -> Vec<String> {
         "the node-timeout of this cluster is not known; the simulator has {} ms",
         twin.setup().config.node_timeout_ms
     )];
-    warnings.extend(not_compared(&captured.version));
+    warnings.extend(not_compared(&captured.version, &twin.setup().profile));
     warnings
 }
 
@@ -215,9 +216,10 @@ fn resolve(place: &str) -> Result<SocketAddr, Failure> {
 }
 
 /// A warning, if what is there is not of the version that is simulated.
-fn not_compared(version: &str) -> Option<String> {
-    (!version.starts_with("7.0.")).then(|| {
-        format!("{version} is not 7.0, the simulated version: this can cause differences, too")
+fn not_compared(release: &str, simulated: &Profile) -> Option<String> {
+    (!simulated.says(release)).then(|| {
+        let simulated = simulated.version.title();
+        format!("{release} is not {simulated}, which is simulated: this can cause differences, too")
     })
 }
 

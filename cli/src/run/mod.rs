@@ -18,12 +18,13 @@ use std::sync::Arc;
 
 use clap::Parser;
 use hashslot_core::lab::LINK_LEAD;
-use hashslot_core::lesson::{Diagnostic, Lesson, render_all};
+use hashslot_core::lesson::{Diagnostic, Lesson, Version, render_all};
 use hashslot_core::words::Document;
 
 use crate::failure::Failure;
 use crate::file::RUN_LEAD;
 use crate::lessons::{self, LessonParser, list};
+use crate::profile;
 use crate::terminal::Terminal;
 use learner::Learner;
 use play::Play;
@@ -35,6 +36,7 @@ Examples:
   hashslot run a-master-dies         by its name
   hashslot run my-lesson.md          from a file
   hashslot run 8 --no-input | less   all of it, with the right answers
+  hashslot run 8 --profile valkey-9  with the rules of another server
   hashslot run 8 --json              for programs, one JSON object per line
   hashslot run record.session        a run that was saved or recorded, to its end
 
@@ -53,6 +55,9 @@ pub struct RunArgs {
     /// Name or number of a lesson, or its file; or the file of a run
     #[arg(value_name = "LESSON", value_parser = LessonParser, hide_possible_values = true)]
     lesson: Option<OsString>,
+    /// Play it with the rules of this server instead of its own
+    #[arg(long, value_name = "SERVER", value_parser = profile::parser())]
+    profile: Option<Version>,
     /// Play to the end without asking, as when standard input is not a terminal
     #[arg(long)]
     no_input: bool,
@@ -79,7 +84,8 @@ pub fn run(args: &RunArgs) -> Result<(), Failure> {
         let form = if args.json { recorded::Form::Json } else { recorded::Form::Text };
         return recorded::play(name, &document.text, form);
     }
-    let lesson = Lesson::parse(name, &document.text).map_err(|mistakes| shown(&mistakes))?;
+    let mut lesson = Lesson::parse(name, &document.text).map_err(|mistakes| shown(&mistakes))?;
+    lesson.front.version = args.profile.unwrap_or(lesson.front.version);
     let screen = match args.json {
         true => Screen::Json,
         false => Screen::text(Terminal::stdout()),

@@ -25,7 +25,9 @@ use std::path::PathBuf;
 use axum::Router;
 use clap::{Parser, ValueHint};
 use hashslot_core::world::Setup;
+use hashslot_core::world::sentinels::MASTER_NAME;
 
+use crate::certificates::AUTHORITY;
 use crate::failure::Failure;
 use crate::site;
 pub use answer::POLICY;
@@ -151,7 +153,12 @@ fn serve_cluster(
     };
     let is_for_tests = args.redis.ready_json;
     let lines = match is_for_tests {
-        true => vec![ready::line(url, reachable(SocketAddr::new(args.bind, 0)).ip(), &setup)],
+        true => vec![ready::line(
+            url,
+            reachable(SocketAddr::new(args.bind, 0)).ip(),
+            &setup,
+            args.redis.tls.as_deref(),
+        )],
         false => {
             let greeting = greeting(args, url, page, &setup, secret.as_deref());
             let for_others = for_others.filter(|_| page == Page::Served);
@@ -197,6 +204,11 @@ fn greeting(
     };
     let is_cluster = setup.config.cluster_enabled.is_on();
     let nodes = match (setup.nodes(), setup.empty) {
+        _ if setup.sentinels > 0 => format!(
+            "The master {MASTER_NAME} is at {}, its Sentinels at ports {} to {last}",
+            SocketAddr::new(host, first),
+            setup.sentinel_ports().start
+        ),
         (1, _) if !is_cluster => {
             format!("A server without a cluster is at {}", SocketAddr::new(host, first))
         }
@@ -212,10 +224,13 @@ fn greeting(
     let at = if host == Ipv4Addr::LOCALHOST { String::new() } else { format!(" -h {host}") };
     let follow = if is_cluster { " -c" } else { "" };
     let login = if secret.is_some() { " -a PASSWORD" } else { "" };
+    let authority = args.redis.tls.as_ref().map(|folder| folder.join(AUTHORITY));
+    let tls = authority.map(|file| format!(" --tls --cacert {}", file.display()));
+    let tls = tls.unwrap_or_default();
     let mut lines = vec![
         format!("{what} {url}  (Ctrl-C ends it)"),
         format!("{nodes}  (seed {})", setup.seed),
-        format!("Try: redis-cli{follow}{at} -p {first}{login}"),
+        format!("Try: redis-cli{follow}{at} -p {first}{login}{tls}"),
     ];
     if let Some(file) = &args.redis.record {
         lines.push(format!("What clients do is written to {}", file.display()));

@@ -1,19 +1,28 @@
 //! Where a served cluster is, as a line of JSON for the test that started it.
 
 use std::net::IpAddr;
+use std::path::Path;
 
 use hashslot_core::world::Setup;
 use serde_json::{Value, json};
 
-pub fn line(url: &str, host: IpAddr, setup: &Setup) -> String {
+use crate::certificates::AUTHORITY;
+
+pub fn line(url: &str, host: IpAddr, setup: &Setup, tls: Option<&Path>) -> String {
     let nodes: Vec<Value> = (0..setup.nodes()).map(|place| node(place, setup)).collect();
-    json!({ "url": url, "host": host, "nodes": nodes, "seed": setup.seed }).to_string()
+    let mut line = json!({ "url": url, "host": host, "nodes": nodes, "seed": setup.seed });
+    if let Some(folder) = tls {
+        // Tests need it to trust the nodes.
+        line["cacert"] = json!(folder.join(AUTHORITY));
+    }
+    line.to_string()
 }
 
-/// Masters come first, then their replicas in turn.
+/// Masters come first, then their replicas in turn, then Sentinels.
 fn node(place: u16, setup: &Setup) -> Value {
     let port = setup.first_port + place;
     match setup.masters {
+        _ if setup.sentinel_ports().contains(&port) => json!({ "port": port, "role": "sentinel" }),
         0 => json!({ "port": port }),
         masters if place < masters => json!({ "port": port, "role": "master" }),
         masters => {

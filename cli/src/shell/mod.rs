@@ -15,11 +15,13 @@ use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 
 use clap::{Parser, ValueHint};
+use hashslot_core::node::Version;
 use hashslot_core::words::{Document, Span};
 use hashslot_core::world::session::Session;
 use hashslot_core::world::setup::Setup;
 
 use crate::failure::Failure;
+use crate::profile;
 use input::{Input, Read};
 use sitting::{Sitting, Then};
 
@@ -27,6 +29,7 @@ const EXAMPLES: &str = "\
 Examples:
   hashslot shell                              three masters, a replica each
   hashslot shell --masters 5 --replicas 0 --seed 42
+  hashslot shell --profile valkey-9           with the rules of Valkey 9
   hashslot shell --load failover.txt          continue a saved run
   hashslot shell < steps.txt                  with lines from a file
 
@@ -63,12 +66,16 @@ pub struct ShellArgs {
     /// The seed for everything random; the same seed gives the same run
     #[arg(long, value_name = "N", default_value_t = 7)]
     seed: u64,
+    /// Whose rules the nodes follow
+    #[arg(long, value_name = "SERVER", default_value = "redis-7.0")]
+    #[arg(value_parser = profile::parser())]
+    profile: Version,
     /// Continue a run that `save` has written
     #[arg(
         long,
         value_name = "FILE",
         value_hint = ValueHint::FilePath,
-        conflicts_with_all = ["masters", "replicas", "node_timeout", "seed"],
+        conflicts_with_all = ["masters", "replicas", "node_timeout", "seed", "profile"],
     )]
     load: Option<PathBuf>,
 }
@@ -116,7 +123,8 @@ fn setup(args: &ShellArgs) -> Result<Setup, Failure> {
         return Err(Failure::usage(sentence));
     }
     let (masters, replicas, seed) = (args.masters, args.replicas, args.seed);
-    let mut setup = Setup { masters, replicas, seed, ..Setup::default() };
+    let mut setup =
+        Setup { masters, replicas, seed, ..Setup::default() }.with_version(args.profile);
     let millis = args.node_timeout.millis().to_string();
     setup.config.set("cluster-node-timeout", &millis).map_err(Failure::Usage)?;
     Ok(setup)

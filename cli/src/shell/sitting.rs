@@ -126,7 +126,7 @@ fn wrong_line(line: &str, first: &str, mut error: TextError) -> Reply {
 }
 
 fn unknown_word_help(line: &str, first: &str) -> String {
-    if node::specs().any(|spec| spec.name.eq_ignore_ascii_case(first)) {
+    if node::specs_ever().any(|spec| spec.name.eq_ignore_ascii_case(first)) {
         return format!("a Redis command needs a client: > {line}");
     }
     let names = || VERBS.iter().map(|verb| verb.name).chain(words::names());

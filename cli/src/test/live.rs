@@ -16,10 +16,18 @@ pub fn play_on(
     use hashslot::live::docker::{DEFAULT_IMAGE, Docker};
     use hashslot::live::{Cluster, Options, Program, Target, TargetKind, play};
     use hashslot_core::lab::setup_of;
+    use hashslot_core::node::Version;
 
     let cannot = |trouble: hashslot::live::Trouble| Failure::usage(trouble.to_string());
+    let version = lesson.front.version;
     let target = match target.parse().map_err(cannot)? {
-        TargetKind::Processes => Target::Processes(Program::find().map_err(cannot)?),
+        TargetKind::Processes => Target::Processes(Program::find(version).map_err(cannot)?),
+        TargetKind::Docker if image.is_none() && version != Version::default() => {
+            return Err(Failure::usage(format!(
+                "this lesson follows {}: name an image with that server, with --image",
+                version.title()
+            )));
+        }
         TargetKind::Docker => {
             Target::Docker(Docker::find(image.unwrap_or(DEFAULT_IMAGE)).map_err(cannot)?)
         }

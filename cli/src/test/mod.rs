@@ -19,12 +19,13 @@ use std::sync::Arc;
 use clap::{Parser, ValueEnum, ValueHint};
 use hashslot::course::{Course, Folder, Text};
 use hashslot_core::lab::Player;
-use hashslot_core::lesson::{Diagnostic, ErrorCodes, Finding, Lesson, update};
+use hashslot_core::lesson::{Diagnostic, ErrorCodes, Finding, Lesson, Version, update};
 use hashslot_core::words::Document;
 
 use crate::failure::Failure;
 use crate::file;
 use crate::lessons::{self, Found};
+use crate::profile;
 use crate::terminal::harmless;
 use difference::Change;
 use report::{Form, Outcome, Report};
@@ -40,6 +41,7 @@ Examples:
   hashslot test my-lesson.md --update      rewrite the expected output from the run
   hashslot test my-lesson.md --seeds 30    with 30 other seeds, too: is it true by chance?
   hashslot test my-lesson.md --seed 12     with this seed instead of its own
+  hashslot test 8 --profile valkey-9       with the rules of another server: what differs?
   hashslot test my-lesson.md --search      look for cheaper solutions of its goals: takes minutes
   hashslot test --json                     for programs, one JSON object per line
   hashslot test 8 --on processes           on real nodes: needs redis-server 7.0
@@ -72,6 +74,10 @@ pub struct TestArgs {
     /// redis:7.0.15
     #[arg(long, value_name = "IMAGE")]
     image: Option<String>,
+    /// Play each lesson with the rules of this server instead of its own
+    #[arg(long, value_name = "SERVER", value_parser = profile::parser())]
+    #[arg(conflicts_with_all = ["update", "on"])]
+    profile: Option<Version>,
     /// Play each lesson with this seed instead of its own
     #[arg(long, value_name = "SEED", conflicts_with_all = ["update", "seeds"])]
     seed: Option<u64>,
@@ -127,8 +133,8 @@ pub fn run(args: &TestArgs) -> Result<(), Failure> {
         let outcome = match &found.path {
             Some(path) if args.update => rewrite(found, path, codes)?,
             _ if args.seed.is_some() || args.seeds.is_some() => with_seeds(found, args),
-            _ if args.search => with_search(found),
-            _ => check(found, args.on, args.image.as_deref())?,
+            _ if args.search => with_search(found, args),
+            _ => check(found, args)?,
         };
         report.add(&found.name, outcome)?;
     }
@@ -165,26 +171,33 @@ fn find(args: &TestArgs) -> Result<Vec<Found>, Failure> {
     }
 }
 
+/// Reads a lesson, which plays with the rules of another server than its own if one is named.
+fn read(found: &Found, profile: Option<Version>) -> Result<Arc<Lesson>, Vec<Diagnostic>> {
+    let mut lesson = Lesson::parse_bytes(&found.name, &found.bytes)?;
+    lesson.front.version = profile.unwrap_or(lesson.front.version);
+    Ok(Arc::new(lesson))
+}
+
 /// Reads a lesson and plays it as its test.
-fn check(found: &Found, on: On, image: Option<&str>) -> Result<Outcome, Failure> {
-    let lesson = match Lesson::parse_bytes(&found.name, &found.bytes) {
+fn check(found: &Found, args: &TestArgs) -> Result<Outcome, Failure> {
+    let lesson = match read(found, args.profile) {
         Err(mistakes) => return Ok(Outcome::Broken(mistakes)),
-        Ok(lesson) => Arc::new(lesson),
+        Ok(lesson) => lesson,
     };
-    Ok(match on.real() {
+    Ok(match args.on.real() {
         None => match judge(&Player::test(Arc::clone(&lesson))) {
             Outcome::Passed => variants::check(&lesson),
             failed => failed,
         },
-        Some(real) => outcome(&lesson, &live::play_on(real, image, &lesson)?),
+        Some(real) => outcome(&lesson, &live::play_on(real, args.image.as_deref(), &lesson)?),
     })
 }
 
 /// Reads a lesson and plays it with the seeds that were asked for.
 fn with_seeds(found: &Found, args: &TestArgs) -> Outcome {
-    let lesson = match Lesson::parse_bytes(&found.name, &found.bytes) {
+    let lesson = match read(found, args.profile) {
         Err(mistakes) => return Outcome::Broken(mistakes),
-        Ok(lesson) => Arc::new(lesson),
+        Ok(lesson) => lesson,
     };
     let seeds = match args.seed {
         Some(seed) => vec![seed],
@@ -195,10 +208,10 @@ fn with_seeds(found: &Found, args: &TestArgs) -> Outcome {
 }
 
 /// Reads a lesson, plays it as its test, and looks for cheaper solutions of its goals.
-fn with_search(found: &Found) -> Outcome {
-    let lesson = match Lesson::parse_bytes(&found.name, &found.bytes) {
+fn with_search(found: &Found, args: &TestArgs) -> Outcome {
+    let lesson = match read(found, args.profile) {
         Err(mistakes) => return Outcome::Broken(mistakes),
-        Ok(lesson) => Arc::new(lesson),
+        Ok(lesson) => lesson,
     };
     let player = Player::test(Arc::clone(&lesson));
     let cheaper = Player::search(Arc::clone(&lesson), TRIES_MAX);

@@ -12,6 +12,7 @@ use std::sync::Arc;
 use super::Member;
 use super::links::{Link, LinkState};
 use super::peers::{Flags, MYSELF, PeerIdx};
+use crate::data::IS_WHOLE;
 use crate::port::bus::{Header, Health, Manual};
 use crate::server::Server;
 use crate::words::{Addr, ConnId};
@@ -61,6 +62,7 @@ impl Member {
             && self.peers.indices().iter().all(is_well)
             && (self.is_master() || follows && !self.has_orphans())
             && self.manual.is_none()
+            && !(IS_WHOLE && self.jobs.are_busy())
             && self.deaf_to.is_none()
             && server.profile().broken.is_none()
             && server.config().announce_hostname.is_empty()
@@ -137,9 +139,10 @@ impl Member {
             || differs(Flags::MASTER)
             || master != header.master
             || !shard.is_some_and(|slots| slots.same(&header.slots))
-            // `settle_collision`, `learn_hostname`
+            // `settle_collision`, `learn_hostname`, `learn_shard`
             || me.is_master() && peer.is_master() && header.config_epoch == mine
             || cold.seldom().hostname.is_some()
+            || cold.seldom().shard != header.shard
     }
 
     /// What a tick left to be done for whoever keeps the times.

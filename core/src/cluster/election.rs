@@ -21,16 +21,18 @@
 //!    I am master, and tell everybody. The votes and the time of this election are not forgotten: a
 //!    manual failover soon after it finds the last election expired, and waits in vain.
 
+mod hindrance;
+
 use std::sync::Arc;
 
 use super::Member;
-use super::hindrance::{Hindrance, Pause};
 use super::peers::{Flags, MYSELF, PeerIdx};
 use crate::data::Role;
 use crate::port::bus::{Body, Kind, Manual, Message, Shared};
 use crate::port::fact::{ElectionImpossible, EpochSet, Fact, VoteIgnored};
 use crate::server::BrokenRule;
 use crate::server::Server;
+use hindrance::{Hindrance, Pause};
 
 /// A replica's own election.
 #[derive(Clone, Debug, Default)]
@@ -40,6 +42,8 @@ pub struct Election {
     sent: bool,
     votes: u64,
     rank: u64,
+    /// How many other shards come first.
+    shards: u64,
     epoch: u64,
     /// The delay that the next schedule must draw instead of a random one, in ms.
     forced_ms: Option<u64>,
@@ -65,10 +69,13 @@ impl Member {
         let retry_ms = 2 * expires_ms;
         let now_ms = server.now_ms();
         if now_ms > self.election.at_ms + retry_ms {
-            return self.schedule_election(master, server);
+            self.schedule_election(master, server);
+            if now_ms < self.election.at_ms || !server.profile().asks_in_same_turn {
+                return;
+            }
         }
         if !self.election.sent && self.manual.is_none() {
-            self.raise_rank(server);
+            self.follow_ranks(master, server);
         }
         if now_ms < self.election.at_ms {
             let left_ms = self.election.at_ms - now_ms;
@@ -129,20 +136,28 @@ impl Member {
 
     /// Rule 3.
     fn schedule_election(&mut self, master: PeerIdx, server: &mut Server) {
-        let jitter_ms = server.profile().election_jitter_ms;
+        let profile = *server.profile();
+        let jitter_ms = wait_ms(profile.election_jitter_ms, server).max(1);
         let random_ms = server.dice().below(jitter_ms);
-        let drawn_ms = server.profile().election_delay_ms + random_ms;
-        let (delay_ms, rank) = if self.manual.is_some() {
-            self.todo.election = true;
-            (0, 0)
-        } else {
-            let (rank, forced_ms) = (self.rank(server), self.election.forced_ms.take());
-            (forced_ms.unwrap_or(drawn_ms) + rank * server.profile().rank_delay_ms, rank)
+        let drawn_ms = wait_ms(profile.election_delay_ms, server) + random_ms;
+        let forced_ms = self.election.forced_ms.take_if(|_| self.manual.is_none());
+        (self.election.rank, self.election.shards) = match self.manual {
+            Some(_) => (0, 0),
+            None => (self.rank(server), self.shard_rank(server)),
         };
+        let delay_ms = if self.manual.is_some() || self.is_best(master, server) {
+            self.todo.election = true;
+            0
+        } else {
+            let is_blank = server.replication().offset() == 0;
+            let blank_ms = if is_blank { profile.blank_delay_ms } else { 0 };
+            forced_ms.unwrap_or(drawn_ms) + self.ranks_ms(server) + blank_ms
+        };
+        let rank = self.election.rank;
         // The fact below says it.
         self.election.hindrance.note(&ElectionImpossible::WaitingDelay { left_ms: delay_ms });
         let at_ms = server.now_ms() + delay_ms;
-        self.election = Election { at_ms, rank, sent: false, votes: 0, ..self.election };
+        self.election = Election { at_ms, sent: false, votes: 0, ..self.election };
         let (master, offset) = (self.peers[master].id, server.replication().offset());
         let scope = server.out().begin(Fact::ElectionScheduled { master, delay_ms, rank, offset });
         self.pong_to_local_replicas(server);
@@ -153,22 +168,53 @@ impl Member {
     fn rank(&self, server: &Server) -> u64 {
         let Some(master) = self.peers.me().master else { return 0 };
         let mine = server.replication().offset();
+        let is_strict = server.profile().ranks_are_strict;
         let ahead = |&index: &PeerIdx| {
-            index != MYSELF
-                && !self.peers[index].flags.any(Flags::NOFAILOVER)
-                && self.peers.cold(index).repl_offset > mine
+            let (peer, offset) = (&self.peers[index], self.peers.cold(index).repl_offset);
+            let is_equal = is_strict && offset == mine && peer.id < self.peers.me().id;
+            index != MYSELF && !peer.flags.any(Flags::NOFAILOVER) && (offset > mine || is_equal)
         };
         self.peers.replicas_of(master).filter(ahead).count() as u64
     }
 
+    /// What its ranks add to the wait before it asks.
+    fn ranks_ms(&self, server: &Server) -> u64 {
+        let profile = server.profile();
+        self.election.rank * wait_ms(profile.rank_delay_ms, server)
+            + self.election.shards * wait_ms(profile.shard_delay_ms, server)
+    }
+
+    /// Whether nobody can be a better successor, and all who could be one know of the failure.
+    fn is_best(&self, master: PeerIdx, server: &Server) -> bool {
+        server.profile().best_starts_at_once
+            && self.manual.is_none()
+            && server.replication().offset() != 0
+            && (self.election.rank, self.election.shards) == (0, 0)
+            && self.all_replicas_know_of_failure(master)
+    }
+
     /// Rule 4.
-    fn raise_rank(&mut self, server: &mut Server) {
-        let rank = self.rank(server);
-        if rank > self.election.rank {
-            let added_ms = (rank - self.election.rank) * server.profile().rank_delay_ms;
-            self.election.at_ms += added_ms;
-            self.election.rank = rank;
-            server.out().note(Fact::RankRaised { rank, added_ms });
+    fn follow_ranks(&mut self, master: PeerIdx, server: &mut Server) {
+        let (rank, before) = (self.rank(server), self.election.rank);
+        if !server.profile().ranks_are_strict {
+            if rank > before {
+                let added_ms = (rank - before) * server.profile().rank_delay_ms;
+                self.election.at_ms += added_ms;
+                self.election.rank = rank;
+                server.out().note(Fact::RankRaised { rank, added_ms });
+            }
+            return;
+        }
+        let (shards, before_ms) = (self.shard_rank(server), self.ranks_ms(server));
+        let has_changed = (rank, shards) != (before, self.election.shards);
+        (self.election.rank, self.election.shards) = (rank, shards);
+        let now_ms = server.now_ms();
+        let waits = self.election.at_ms > now_ms;
+        let at_ms = (self.election.at_ms + self.ranks_ms(server)).saturating_sub(before_ms);
+        self.election.at_ms = if waits && self.is_best(master, server) { now_ms } else { at_ms };
+        if has_changed || at_ms != self.election.at_ms {
+            let left_ms = self.election.at_ms.saturating_sub(now_ms);
+            server.out().note(Fact::ElectionMoved { rank, shards, left_ms });
         }
     }
 
@@ -254,9 +300,7 @@ impl Member {
         let epoch = self.peers.cold(MYSELF).config_epoch;
         let scope = server.out().begin(Fact::BecameMaster { of, epoch, slots: slots.len() });
         server.stop_replicating();
-        for slot in slots.iter() {
-            self.slots.bind(&mut self.peers, slot, MYSELF);
-        }
+        self.slots.bind_all(&mut self.peers, &slots, MYSELF);
         self.update_state(server);
         self.save();
         self.broadcast_pong(server);
@@ -299,6 +343,11 @@ impl Member {
             server.out().note(Fact::ElectionStalled { master: id, why });
         }
     }
+}
+
+/// So long a part of the wait is with this server's node timeout.
+fn wait_ms(ms: u64, server: &Server) -> u64 {
+    server.profile().before_election_ms(ms, server.config().node_timeout_ms)
 }
 
 #[cfg(test)]

@@ -73,8 +73,14 @@ impl Member {
 
     /// The masters that say a node fails, this one included if it is a master.
     fn count_verdicts(&mut self, index: PeerIdx, server: &Server) -> u64 {
-        let mine = u64::from(self.peers.me().is_master() && self.peers[index].is_pfail());
+        let mine = u64::from(self.may_judge(MYSELF, server) && self.peers[index].is_pfail());
         self.valid_reports(index, server) + mine
+    }
+
+    /// Whether it counts what a node says of others that fail.
+    pub(super) fn may_judge(&self, index: PeerIdx, server: &Server) -> bool {
+        let peer = &self.peers[index];
+        peer.is_master() && (peer.serves() || server.profile().empty_masters_judge)
     }
 
     /// Rule 3, asked whenever a master's gossip says that a node fails.
@@ -109,6 +115,11 @@ impl Member {
         (seldom.fail_time_ms, seldom.missed_quorum) = (fail_time_ms, 0);
         let flags = &mut self.peers[index].flags;
         *flags = flags.without(Flags::PFAIL).with(Flags::FAIL);
+        if server.profile().best_starts_at_once && self.peers.me().master == Some(index) {
+            // It is never taken back: Valkey 9 takes it from the flags of the master instead.
+            self.peers[MYSELF].flags.set(Flags::MASTER_FAILED);
+            self.todo.election = true;
+        }
         self.todo.update_state_and_save();
     }
 

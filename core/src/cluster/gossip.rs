@@ -48,6 +48,8 @@ impl Member {
             offset: server.replication().offset(),
             slots: shard.slots().clone(),
             master: me.master.map(|master| self.peers[master].id),
+            shard: self.shard_of(MYSELF),
+            forgotten: self.forgotten(server),
             flags: me.flags,
             state: self.state.health,
             manual: self.manual_mark(),
@@ -205,7 +207,9 @@ impl Member {
             && index != MYSELF
         {
             if suspected {
-                self.add_report(index, sender, server);
+                if self.may_judge(sender, server) {
+                    self.add_report(index, sender, server);
+                }
                 self.judge_failure(index, server);
             } else {
                 self.drop_report(index, sender, server);

@@ -8,10 +8,12 @@
 //! The rule (Redis 7.0, `cluster.c: clusterBlacklistAddNode, clusterBlacklistExists,
 //! clusterDelNode, clusterReset, clusterCommand`): an id stays on the list for 60 seconds, counted
 //! in whole ones; the list stops gossip only, a MEET brings the node back at once; it is this
-//! node's own, and not saved. RESET makes a replica an empty master, frees all slots and forgets
+//! node's own, and not saved. Since Redis 7.2, its pings tell the others, who forget the same
+//! nodes. RESET makes a replica an empty master, frees all slots and forgets
 //! everybody; with HARD the node gets new epochs and a new name as well.
 //!
-//! How we differ: writing nodes.conf cannot fail, so SAVECONFIG has no error.
+//! How we differ: writing nodes.conf cannot fail, so SAVECONFIG has no error. Others are told the
+//! second until which a node is kept out, and not how many are left.
 
 use bytes::Bytes;
 
@@ -19,7 +21,8 @@ use super::Member;
 use super::commands::{MemberRow, Replied, find_node, shows, spec};
 use super::peers::{MYSELF, OpenSlots, PeerIdx};
 use super::report;
-use crate::data::{Flags, Reply, Role, Spec};
+use crate::data::{Flags, IS_WHOLE, Reply, Role, Spec};
+use crate::port::bus::Header;
 use crate::port::fact::{Fact, ResetKind};
 use crate::port::notice::Notice;
 use crate::server::{Server, help_lines, wrong_subcommand};
@@ -44,9 +47,8 @@ struct Entry {
 }
 
 impl Blacklist {
-    fn add(&mut self, id: NodeId, now_s: u64) {
+    fn add(&mut self, id: NodeId, until_s: u64, now_s: u64) {
         self.clean(now_s);
-        let until_s = now_s + BLACKLIST_S;
         match self.list.iter_mut().find(|entry| entry.id == id) {
             Some(entry) => entry.until_s = until_s,
             None => self.list.push(Entry { id, until_s, is_said: false }),
@@ -80,7 +82,7 @@ pub(super) static ROWS: &[MemberRow] = &[
     MemberRow {
         spec: shows(spec("cluster|links", 2, "", "The bus links of this node, both ways."))
             .since("7.0.0"),
-        run: |member, _, _, _server| Ok(report::links(member)),
+        run: |member, _, _, server| Ok(report::links(member, server)),
     },
     MemberRow {
         spec: Spec {
@@ -100,7 +102,8 @@ fn forget(member: &mut Member, _: ConnId, args: &[Bytes], server: &mut Server) -
     if member.peers.me().master == Some(index) {
         return Err(Reply::error("ERR Can't forget my master!"));
     }
-    member.forget_peer(index, server);
+    let until_s = server.now().seconds() + BLACKLIST_S;
+    member.forget_peer(index, until_s, server);
     Ok(Reply::ok())
 }
 
@@ -121,9 +124,32 @@ fn reset(member: &mut Member, _: ConnId, args: &[Bytes], server: &mut Server) ->
 }
 
 impl Member {
-    fn forget_peer(&mut self, index: PeerIdx, server: &mut Server) {
+    /// Whom this node tells others to forget.
+    pub(super) fn forgotten(&self, server: &Server) -> Vec<(NodeId, u64)> {
+        if !server.profile().forgetting_spreads {
+            return Vec::new();
+        }
+        let entries = self.blacklist.list.iter();
+        entries.map(|entry| (entry.id, entry.until_s)).collect()
+    }
+
+    /// Forgets whom another node was told to forget, but neither itself nor its master.
+    pub(super) fn forget_with(&mut self, header: &Header, server: &mut Server) {
+        let news = if IS_WHOLE { &header.forgotten[..] } else { &[] };
+        for &(id, until_s) in news {
+            let is_over = until_s < server.now().seconds();
+            let found = self.peers.find(id).filter(|_| !is_over);
+            let is_needed =
+                |&index: &PeerIdx| index == MYSELF || self.peers.me().master == Some(index);
+            if let Some(index) = found.filter(|index| !is_needed(index)) {
+                self.forget_peer(index, until_s, server);
+            }
+        }
+    }
+
+    fn forget_peer(&mut self, index: PeerIdx, until_s: u64, server: &mut Server) {
         let id = self.peers[index].id;
-        self.blacklist.add(id, server.now().seconds());
+        self.blacklist.add(id, until_s, server.now().seconds());
         let scope = server.out().begin(Fact::PeerForgotten { peer: id });
         self.delete_peer(index, server);
         server.out().end(scope);
@@ -168,6 +194,7 @@ impl Member {
             self.peers.rename(MYSELF, id);
             server.out().note(Fact::Logged(Notice::HardReset { id }));
         }
+        self.found_shard(server);
         server.out().end(scope);
         self.todo.update_state_and_save();
     }

@@ -9,10 +9,11 @@
 //! | `links`, `receive`, `tick`, `todo` | connections, the order of effects, the timer |
 //! | `gossip`, `failure` | telling and judging others |
 //! | `epoch`, `ownership`, `redirect` | whose claim counts, and where clients are sent |
-//! | `election`, `vote`, `hindrance` | succession |
+//! | `shard`, `election`, `vote` | succession |
 //! | `manual_failover`, `replica_migration` | succession by command; who goes to a bare master |
 //! | `state` | serving or not |
 //! | `endpoint` | announced addresses and hostnames |
+//! | `transfer` | slots that move as a whole |
 //! | `commands`, `assign`, `set_slot`, `membership`, `report` | CLUSTER |
 //! | `verify`, `conf` | what a start finds: keys, and nodes.conf |
 //! | `calm` | whether it would only exchange heartbeats |
@@ -27,7 +28,6 @@ mod endpoint;
 mod epoch;
 mod failure;
 mod gossip;
-mod hindrance;
 mod links;
 mod manual_failover;
 mod membership;
@@ -38,11 +38,13 @@ mod redirect;
 mod replica_migration;
 mod report;
 mod set_slot;
+mod shard;
 mod state;
 #[cfg(test)]
 pub(crate) mod test_member;
 mod tick;
 mod todo;
+mod transfer;
 mod verify;
 mod view;
 mod vote;
@@ -51,14 +53,14 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::data::{Reply, Role as Part, Spec};
+use crate::data::{IS_WHOLE, Reply, Role as Part, Spec};
 use crate::port::bus::{Body, Header, Kind, Publication};
 use crate::port::fact::{Fact, ReplicaReason};
-use crate::server::{Asked, Mode, Reach, Server};
+use crate::server::{Additions, Asked, Heard, Mode, Profile, Reach, Server};
 use crate::words::{Addr, ConnId, NodeId};
 
 pub use calm::{Exchanged, Round};
-pub use commands::specs;
+pub use commands::{specs, specs_of};
 pub use conf::{Beginning, Corrupt, Durable};
 pub use gossip::{Drawn, draw_told};
 pub use peers::{Open, PeerIdx};
@@ -75,6 +77,7 @@ use replica_migration::Migration;
 use report::Counters;
 use state::ClusterState;
 use todo::Todo;
+use transfer::Jobs;
 
 /// What one node knows of its cluster.
 #[derive(Clone, Debug)]
@@ -88,6 +91,8 @@ pub struct Member {
     election: Election,
     manual: Option<ManualFailover>,
     migration: Migration,
+    /// The slots that move as a whole.
+    jobs: Jobs,
     /// The PFAIL nodes that the last tick counted.
     pfail_count: usize,
     /// The version of the peers of which the first pass of a tick need not be made again.
@@ -96,6 +101,8 @@ pub struct Member {
     counters: Counters,
     todo: Todo,
     saved: Arc<Durable>,
+    /// The rules of its version, as far as they say which commands there are.
+    profile: Profile,
     /// The ip that it announced last.
     announced_ip: Option<std::net::Ipv4Addr>,
     /// The type of bus message that it was told to drop.
@@ -105,7 +112,7 @@ pub struct Member {
 }
 
 impl Member {
-    pub fn new(beginning: Beginning, server: &Server) -> Member {
+    pub fn new(beginning: Beginning, server: &mut Server) -> Member {
         let Beginning { peers, slots, open, epochs, saved } = beginning;
         let mut member = Member {
             peers,
@@ -117,16 +124,21 @@ impl Member {
             election: Election::default(),
             manual: None,
             migration: Migration::default(),
+            jobs: Jobs::default(),
             pfail_count: 0,
             linked_at: None,
             links: Links::default(),
             counters: Counters::default(),
             todo: Todo::default(),
             saved,
+            profile: *server.profile(),
             announced_ip: None,
             deaf_to: None,
             said: None,
         };
+        if member.shard_of(MYSELF).is_none() {
+            member.found_shard(server);
+        }
         member.update_own_address(server);
         member.update_own_flags(server);
         member.save();
@@ -158,14 +170,18 @@ impl Member {
         why: ReplicaReason,
         server: &mut Server,
     ) {
-        if self.peers.me().is_master() {
+        let stays = self.are_one_shard(MYSELF, master);
+        if !(stays && server.profile().replicas_know_open_slots) {
             self.open = OpenSlots::default();
+        }
+        if self.peers.me().is_master() {
             self.take_part(Part::Replica, server);
         } else {
             // Whoever stays with its master is the last of its replicas from now on.
             self.peers.set_master(MYSELF, None);
         }
         self.peers.set_master(MYSELF, Some(master));
+        self.join_shard_of(MYSELF, master);
         let of = self.peers[master].id;
         let scope = server.out().begin(Fact::BecameReplica { of, why });
         self.follow(master, server);
@@ -175,6 +191,7 @@ impl Member {
         if why != ReplicaReason::Migration {
             self.todo.update_state_and_save();
         }
+        self.todo.tell_everybody = server.profile().tells_role_at_once;
     }
 
     /// Its server copies the data of this master from now on.
@@ -231,8 +248,12 @@ impl Mode for Member {
         self.keep_waiting(key, command, client, server).err()
     }
 
+    fn additions(&self) -> Additions {
+        if IS_WHOLE { self.profile.additions } else { Additions::NONE }
+    }
+
     fn commands(&self) -> Vec<&'static Spec> {
-        specs().collect()
+        commands::rows_of(&self.profile).map(|row| &row.spec).collect()
     }
 
     fn run(
@@ -242,12 +263,25 @@ impl Mode for Member {
         client: ConnId,
         args: &[Bytes],
     ) -> Reply {
-        let mut rows = commands::rows();
+        let profile = self.profile;
+        let mut rows = commands::rows_of(&profile);
         let row = rows.find(|row| std::ptr::eq(&row.spec, command)).expect("it is of this table");
         let reply = (row.run)(self, client, args, server).unwrap_or_else(|error| error);
         // Who listens there hears of it before the reply.
         self.close_shard_channels(server);
         reply
+    }
+
+    fn obey(&mut self, server: &mut Server, args: &[Bytes]) {
+        if server.profile().replicas_know_open_slots {
+            set_slot::obey(self, args, server);
+        }
+    }
+
+    fn hear_taker(&mut self, server: &mut Server, conn: ConnId, heard: Heard) {
+        if IS_WHOLE {
+            Member::hear_taker(self, conn, heard, server);
+        }
     }
 
     fn debug(&mut self, server: &mut Server, client: ConnId, args: &[Bytes]) -> Option<Reply> {

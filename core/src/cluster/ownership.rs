@@ -18,6 +18,8 @@
 //! a replica goes to the grandmaster; else the keys of slots that were lost are deleted. And who
 //! sees a sender claim slots that a greater config epoch owns, tells it so in an UPDATE.
 //!
+//! In Valkey, open slots follow a failover at the other side (`shard`).
+//!
 //! An UPDATE that is about the receiver itself gives it the epoch, and the role of a master if it
 //! is a replica; its slots are discarded.
 
@@ -42,7 +44,10 @@ impl Member {
             return;
         }
         if self.peers[sender].is_master() {
-            self.slots.free_all_of(&mut self.peers, sender);
+            match self.heir_in_shard(sender, header) {
+                Some(heir) => self.give_slots_to_heir(sender, heir, header, server),
+                None => self.slots.free_all_of(&mut self.peers, sender),
+            }
             self.peers[sender].set_role(Role::Replica);
             self.todo.update_state_and_save();
         }
@@ -50,6 +55,7 @@ impl Member {
             && self.peers[sender].master != Some(index)
         {
             self.peers.set_master(sender, Some(index));
+            self.join_shard_of(sender, index);
             let (peer, master) = (self.peers[sender].id, Some(master));
             server.out().note(Fact::PeerRoleChanged { peer, master });
             self.todo.save = true;
@@ -99,7 +105,7 @@ impl Member {
     }
 
     /// Sends one UPDATE about the first slot that the sender claims against a greater config epoch.
-    fn correct_sender(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
+    pub(super) fn correct_sender(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
         let wrong = self.outdated_claims(header).find(|&(_, owner)| owner != sender);
         let Some((_, owner)) = wrong else { return };
         let (about, to) = (self.peers[owner].id, self.peers[sender].id);
@@ -160,24 +166,32 @@ impl Member {
         server: &mut Server,
     ) {
         let mine = self.peers.shard_master(MYSELF);
+        let marks_follow = server.profile().replicas_know_open_slots;
         let mut taken = Vec::new();
         for slot in claimed.iter() {
             match self.slots.owner(slot) {
                 Some(owner) if owner == sender => {
                     self.slots.unclaimed.remove(slot);
                 }
-                Some(_) | None if self.open.importing.contains(&slot) => {}
+                Some(_) | None if self.open.importing.contains(&slot) && !marks_follow => {}
                 owner if self.gives_way(slot, owner, epoch, server) => {
                     taken.push(Taken { slot, from: owner });
-                    self.slots.bind(&mut self.peers, slot, sender);
-                    self.slots.unclaimed.remove(slot);
+                    if marks_follow {
+                        self.follow_taken(slot, sender);
+                    }
                 }
                 Some(_) | None => {}
             }
         }
-        let bound = self.peers.cold(sender).slots().clone();
-        for slot in bound.iter().filter(|&slot| !claimed.contains(slot)) {
-            self.slots.unclaimed.insert(slot);
+        let moved = match taken.len() == usize::from(claimed.len()) {
+            true => claimed.clone(),
+            false => taken.iter().map(|taken| taken.slot).collect(),
+        };
+        self.slots.bind_all(&mut self.peers, &moved, sender);
+        let given_up = self.peers.cold(sender).slots().without(claimed);
+        self.slots.unclaimed = self.slots.unclaimed.without(&moved).with(&given_up);
+        if marks_follow {
+            self.follow_left(sender, epoch, claimed, server);
         }
         self.note_moved_slots(sender, epoch, &taken, server);
         self.follow_slots(sender, mine, claimed, &taken, server);

@@ -110,12 +110,18 @@ impl Member {
             self.hear_pong(peer, server);
         }
         let Some(sender) = sender else { return };
+        if server.profile().old_roles_are_ignored && self.is_old_role(sender, &message.header) {
+            return;
+        }
         self.peers.copy_flag(sender, Flags::NOFAILOVER, message.header.flags);
+        self.peers.copy_flag(sender, Flags::MASTER_FAILED, message.header.flags);
         self.learn_role(sender, &message.header, server);
         self.learn_slots(sender, &message.header, server);
         self.settle_collision(sender, &message.header, server);
         self.process_gossip(message, Some(sender), server);
         self.learn_hostname(sender, message, server);
+        self.learn_shard(sender, &message.header);
+        self.forget_with(&message.header, server);
     }
 
     /// A node learns its own address from the socket on which it is met, or pinged if it has none;

@@ -42,11 +42,19 @@ impl Member {
         let mut keys = calls.iter().flat_map(Asked::keys);
         let Some(first) = keys.next() else { return Ok(()) };
         let slot = slot_of_key(first);
+        let mut crosses = || {
+            let other = keys.any(|key| key != first && slot_of_key(key) != slot);
+            other.then(|| Reply::error("CROSSSLOT Keys in request don't hash to the same slot"))
+        };
+        let compares_first = server.profile().slots_are_compared_first;
+        if let Some(error) = compares_first.then(&mut crosses).flatten() {
+            return Err(error);
+        }
         let Some(owner) = self.slots.owner(slot) else {
             return Err(Reply::error("CLUSTERDOWN Hash slot not served"));
         };
-        if keys.any(|key| key != first && slot_of_key(key) != slot) {
-            return Err(Reply::error("CROSSSLOT Keys in request don't hash to the same slot"));
+        if let Some(error) = crosses() {
+            return Err(error);
         }
         self.judge_health(command, server)?;
         if self.serves_open_slot((slot, owner), command, calls, conn, server)?
@@ -123,11 +131,17 @@ impl Member {
         conn: ConnId,
         server: &Server,
     ) -> Result<bool, Reply> {
-        let migrating = self.open.migrating.get(&slot).filter(|_| owner == MYSELF);
+        // Where replicas know of open slots, they matter to whoever reads from one.
+        let reads = server.client(conn).map(Client::reads);
+        if !self.is_master() && reads != Some(Reads::FromReplica) {
+            return Ok(false);
+        }
+        let is_own = self.peers.shard_master(MYSELF) == Some(owner);
+        let migrating = self.open.migrating.get(&slot).filter(|_| is_own);
         if migrating.is_none() && !self.open.importing.contains(&slot) {
             return Ok(false);
         }
-        if command.flags.contains(Flags::MOVES_KEYS) {
+        if command.flags.contains(Flags::MOVES_KEYS) && self.is_master() {
             return Ok(true);
         }
         let calls = if !is_about_shard_channels(command) { calls } else { &[] };

@@ -14,16 +14,20 @@
 //!    without keys migrates no longer. Whoever gave its last slot away becomes a replica of the
 //!    taker. Whoever gets a slot that it was importing takes a new config epoch, without asking
 //!    anybody, so that its claim is greater than the source's; and it tells everybody at once.
+//!
+//! Valkey (8.1, `cluster_legacy.c: clusterCommandSetSlot`) gives the call to the replicas first,
+//! and waits until all of them have it, for two seconds or as long as TIMEOUT says. They do the
+//! same to the slot, so that whoever succeeds this node goes on with it.
 
 use bytes::Bytes;
 
 use super::Member;
 use super::commands::{MemberRow, Replied, find_node, find_or, parse_slot, spec};
 use super::peers::{MYSELF, PeerIdx};
-use crate::data::Reply;
+use crate::data::{IS_WHOLE, Reply};
 use crate::port::fact::{Fact, ImportReason, ReplicaReason};
 use crate::port::notice::Notice;
-use crate::server::Server;
+use crate::server::{Confirmed, Server, read_timeout};
 use crate::words::{ConnId, Slot};
 
 pub(super) static ROWS: &[MemberRow] = &[MemberRow {
@@ -36,58 +40,98 @@ pub(super) static ROWS: &[MemberRow] = &[MemberRow {
     run: set_slot,
 }];
 
-fn set_slot(member: &mut Member, _: ConnId, args: &[Bytes], server: &mut Server) -> Replied {
+/// What is to become of a slot, and the node at the other side.
+#[derive(Clone, Copy)]
+enum Change {
+    Migrates(PeerIdx),
+    IsImported(PeerIdx),
+    Closes,
+    Goes(PeerIdx),
+}
+
+/// How long a call waits for replicas, if it does not say so.
+const CONFIRMATION_MS: u64 = 2_000;
+
+fn set_slot(member: &mut Member, conn: ConnId, args: &[Bytes], server: &mut Server) -> Replied {
     if member.peers.me().is_replica() {
         return Err(Reply::error("ERR Please use SETSLOT only with masters."));
     }
     let slot = parse_slot(&args[2])?;
-    let action = args[3].to_ascii_lowercase();
-    match (action.as_slice(), args.get(4), args.len()) {
-        (b"migrating", Some(id), 5) => member.set_migrating(slot, id, server)?,
-        (b"importing", Some(id), 5) => member.set_importing(slot, id, server)?,
-        (b"stable", None, _) => {
-            member.open.importing.remove(&slot);
-            member.open.migrating.remove(&slot);
-            server.out().note(Fact::SlotClosed { slot });
-        }
-        (b"node", Some(id), 5) => member.set_owner(slot, id, server)?,
-        _ => {
-            return Err(Reply::error(
-                "ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP",
-            ));
+    if IS_WHOLE && let Some(operation) = member.jobs.operation_on(slot) {
+        return Err(Reply::error(format!("ERR Slot {operation} in progress.")));
+    }
+    let change = member.judge(slot, &args[3..], server)?;
+    if server.profile().replicas_know_open_slots {
+        let until_ms = read_wait(&args[3..], server)?;
+        if server.confirm_first(conn, args, until_ms) == Confirmed::Later {
+            return Ok(Reply::Null);
         }
     }
-    member.todo.update_state_and_save();
+    member.change_slot(slot, change, server);
     Ok(Reply::ok())
 }
 
-impl Member {
-    /// Rule 2.
-    fn set_migrating(&mut self, slot: Slot, id: &[u8], server: &mut Server) -> Result<(), Reply> {
-        if self.slots.owner(slot) != Some(MYSELF) {
-            return Err(Reply::error(format!("ERR I'm not the owner of hash slot {slot}")));
-        }
-        let to = self.other_side(id)?;
-        self.open.migrating.insert(slot, to);
-        server.out().note(Fact::SlotMigrating { slot, to: self.peers[to].id });
-        Ok(())
+/// Until when a call waits for replicas, in ms; 0 is for ever.
+fn read_wait(words: &[Bytes], server: &Server) -> Result<i64, Reply> {
+    let mut until_ms = (server.now_ms() + CONFIRMATION_MS) as i64;
+    for (place, _) in words.iter().enumerate().filter(|(_, word)| is_timeout(word)) {
+        let text = words.get(place + 1).ok_or(Reply::error("ERR Missing timeout value"))?;
+        until_ms = read_timeout(text, server.now_ms())?;
     }
+    Ok(until_ms)
+}
 
-    /// Rule 3.
-    fn set_importing(&mut self, slot: Slot, id: &[u8], server: &mut Server) -> Result<(), Reply> {
-        if self.slots.owner(slot) == Some(MYSELF) {
-            return Err(Reply::error(format!("ERR I'm already the owner of hash slot {slot}")));
+fn is_timeout(word: &[u8]) -> bool {
+    word.eq_ignore_ascii_case(b"timeout")
+}
+
+/// Does to a slot what the master does to it.
+pub(super) fn obey(member: &mut Member, args: &[Bytes], server: &mut Server) {
+    let [family, command, slot, words @ ..] = args else { return };
+    if !family.eq_ignore_ascii_case(b"cluster") || !command.eq_ignore_ascii_case(b"setslot") {
+        return;
+    }
+    if let Ok(slot) = parse_slot(slot)
+        && let Ok(change) = member.judge(slot, words, server)
+    {
+        member.change_slot(slot, change, server);
+    }
+}
+
+impl Member {
+    /// What a call asks for, if it may be done; the error is the reply.
+    fn judge(&self, slot: Slot, words: &[Bytes], server: &Server) -> Result<Change, Reply> {
+        let (owner, may_wait) = (self.slots.owner(slot), server.profile().replicas_know_open_slots);
+        let action = words.first().map(|word| word.to_ascii_lowercase()).unwrap_or_default();
+        let is_whole = |len: usize| words.len() == len || may_wait && words.len() > len;
+        match (action.as_slice(), words.get(1)) {
+            (b"migrating", Some(_)) if is_whole(2) && self.is_master() && owner != Some(MYSELF) => {
+                Err(Reply::error(format!("ERR I'm not the owner of hash slot {slot}")))
+            }
+            (b"migrating", Some(id)) if is_whole(2) => {
+                Ok(Change::Migrates(self.other_side(id, server)?))
+            }
+            (b"importing", Some(_)) if is_whole(2) && owner == Some(MYSELF) => {
+                Err(Reply::error(format!("ERR I'm already the owner of hash slot {slot}")))
+            }
+            (b"importing", Some(id)) if is_whole(2) => {
+                Ok(Change::IsImported(self.other_side(id, server)?))
+            }
+            (b"stable", _) if is_whole(1) => Ok(Change::Closes),
+            (b"node", Some(id)) if is_whole(2) => self.judge_owner(slot, id, server),
+            _ => Err(Reply::error(
+                "ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP",
+            )),
         }
-        let from = self.other_side(id)?;
-        self.open.importing.insert(slot, from);
-        let (from, why) = (self.peers[from].id, ImportReason::ByCommand);
-        server.out().note(Fact::SlotImporting { slot, from, why });
-        Ok(())
     }
 
     /// The node at the other side of an open slot.
-    fn other_side(&self, id: &[u8]) -> Result<PeerIdx, Reply> {
-        self.unless_replica(find_or(self, id, "I don't know about node")?)
+    fn other_side(&self, id: &[u8], server: &Server) -> Result<PeerIdx, Reply> {
+        let index = find_or(self, id, "I don't know about node")?;
+        if index == MYSELF && server.profile().slots_open_to_others_only {
+            return Err(Reply::error("ERR Target node is myself"));
+        }
+        self.unless_replica(index)
     }
 
     fn unless_replica(&self, index: PeerIdx) -> Result<PeerIdx, Reply> {
@@ -97,35 +141,60 @@ impl Member {
         Ok(index)
     }
 
-    /// Rule 5.
-    fn set_owner(&mut self, slot: Slot, id: &[u8], server: &mut Server) -> Result<(), Reply> {
+    /// Rule 5, as far as it refuses.
+    fn judge_owner(&self, slot: Slot, id: &[u8], server: &Server) -> Result<Change, Reply> {
         let owner = self.unless_replica(find_node(self, id)?)?;
-        let was_mine = self.slots.owner(slot) == Some(MYSELF);
         let has_keys = server.keyspace().count_in_slot(slot) > 0;
-        if was_mine && owner != MYSELF && has_keys {
+        if self.slots.owner(slot) == Some(MYSELF) && owner != MYSELF && has_keys {
             return Err(Reply::error(format!(
                 "ERR Can't assign hashslot {slot} to a different node \
                  while I still hold keys for this hash slot."
             )));
         }
-        if !has_keys {
+        Ok(Change::Goes(owner))
+    }
+
+    fn change_slot(&mut self, slot: Slot, change: Change, server: &mut Server) {
+        match change {
+            Change::Migrates(to) => {
+                self.open.migrating.insert(slot, to);
+                server.out().note(Fact::SlotMigrating { slot, to: self.peers[to].id });
+            }
+            Change::IsImported(from) => {
+                self.open.importing.insert(slot, from);
+                let (from, why) = (self.peers[from].id, ImportReason::ByCommand);
+                server.out().note(Fact::SlotImporting { slot, from, why });
+            }
+            Change::Closes => {
+                self.open.importing.remove(&slot);
+                self.open.migrating.remove(&slot);
+                server.out().note(Fact::SlotClosed { slot });
+            }
+            Change::Goes(to) => self.set_owner(slot, to, server),
+        }
+        self.todo.update_state_and_save();
+    }
+
+    /// Rule 5, as far as it changes something.
+    fn set_owner(&mut self, slot: Slot, owner: PeerIdx, server: &mut Server) {
+        if server.keyspace().count_in_slot(slot) == 0 {
             self.open.migrating.remove(&slot);
         }
-        let from = self.slots.owner(slot).map(|from| self.peers[from].id);
+        let mine = self.peers.shard_master(MYSELF).unwrap_or(MYSELF);
+        let before = self.slots.owner(slot);
+        let from = before.map(|from| self.peers[from].id);
         self.slots.bind(&mut self.peers, slot, owner);
         let scope = server.out().begin(Fact::SlotGiven { slot, from, to: self.peers[owner].id });
-        let gave_last = was_mine && !self.peers[MYSELF].serves();
+        let gave_last = before == Some(mine) && !self.peers[mine].serves();
         if gave_last && server.config().allow_replica_migration.is_on() {
             self.become_replica_of(owner, ReplicaReason::SlotsTaken, server);
         }
-        if owner == MYSELF && self.open.importing.contains(&slot) {
+        if owner == mine && self.open.importing.remove(&slot).is_some() && owner == MYSELF {
             if self.bump_epoch_alone(server) {
                 server.out().note(Fact::Logged(Notice::EpochForImport { slot }));
             }
-            self.open.importing.remove(&slot);
             self.broadcast_pong(server);
         }
         server.out().end(scope);
-        Ok(())
     }
 }

@@ -45,13 +45,20 @@ impl Member {
         self.state.size / 2 + 1
     }
 
+    /// Whether it has only just started, as a master that does not serve yet.
+    pub(super) fn is_newcomer(&self, server: &Server) -> bool {
+        let first_ms = self.state.first_asked_ms.unwrap_or(server.now_ms());
+        self.peers.me().is_master()
+            && self.state.health == Health::Fail
+            && server.now_ms() < first_ms + server.profile().writable_delay_ms
+    }
+
     /// Evaluates the state of the cluster anew.
     pub(super) fn update_state(&mut self, server: &mut Server) {
         let now_ms = server.now_ms();
         let first_ms = *self.state.first_asked_ms.get_or_insert(now_ms);
-        let writable_ms = first_ms + server.profile().writable_delay_ms;
-        let master = self.peers.me().is_master();
-        if master && self.state.health == Health::Fail && now_ms < writable_ms {
+        if self.is_newcomer(server) {
+            let writable_ms = first_ms + server.profile().writable_delay_ms;
             self.hold_state(StateHeld::Writable, writable_ms, server);
             return;
         }

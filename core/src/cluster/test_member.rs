@@ -11,7 +11,7 @@ pub(crate) fn member(port: u16, durable: Option<Arc<Durable>>) -> (Member, Serve
     let (addr, now) = (Addr::loopback(port), Time::from_millis(1_000_000));
     let mut dice = Dice::new(1, &port.to_string(), 0);
     let beginning = Beginning::new(durable, addr, now.millis(), &mut dice);
-    let server = Server::new(Start {
+    let mut server = Server::new(Start {
         addr,
         seed: 1,
         incarnation: 0,
@@ -22,5 +22,6 @@ pub(crate) fn member(port: u16, durable: Option<Arc<Durable>>) -> (Member, Serve
         role: beginning.part(),
         found: Found::default(),
     });
-    (Member::new(beginning, &server), server)
+    let member = Member::new(beginning, &mut server);
+    (member, server)
 }

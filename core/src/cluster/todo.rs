@@ -10,6 +10,7 @@
 //! what was said to clients is sent.
 
 use super::Member;
+use crate::data::IS_WHOLE;
 use crate::port::Effect;
 use crate::server::Server;
 
@@ -23,6 +24,8 @@ pub struct Todo {
     pub(super) own_address: bool,
     pub(super) election: bool,
     pub(super) update_state: bool,
+    /// Something changed that everybody is to hear before the next ping.
+    pub(super) tell_everybody: bool,
     pub(super) save: bool,
 }
 
@@ -59,8 +62,14 @@ impl Member {
         if std::mem::take(&mut self.todo.update_state) {
             self.update_state(server);
         }
+        if IS_WHOLE && self.jobs.are_busy() {
+            self.see_to_jobs(server);
+        }
         if self.todo.save {
             self.save();
+        }
+        if std::mem::take(&mut self.todo.tell_everybody) {
+            self.broadcast_pong(server);
         }
         // An election that need not wait is wished for again; the next turn of the loop follows at
         // once if something has to be written.

@@ -16,6 +16,9 @@ pub enum Opinion {
     Pfail,
     Fail,
     Handshake,
+    /// What a Sentinel has in the place of PFAIL and FAIL.
+    Sdown,
+    Odown,
 }
 
 /// What a node believes of one node, itself included.
@@ -39,6 +42,7 @@ pub struct Belief<'a> {
 pub enum Role {
     Master,
     Replica { of: Option<NodeId> },
+    Sentinel,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

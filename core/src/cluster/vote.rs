@@ -31,7 +31,13 @@ impl Member {
         let to = self.peers[sender].id;
         let master = match self.judge_candidate(sender, header, server) {
             Ok(master) => master,
-            Err(why) => return server.out().note(Fact::VoteRefused { to, why }),
+            Err(why) => {
+                server.out().note(Fact::VoteRefused { to, why });
+                if matches!(why, VoteRefused::SlotEpoch { .. }) {
+                    self.correct_candidate(sender, header, server);
+                }
+                return;
+            }
         };
         if !server.profile().breaks(BrokenRule::ForgetsVotes) {
             self.peers.cold_mut(master).seldom_mut().voted_time_ms = server.now_ms();
@@ -57,6 +63,9 @@ impl Member {
         if !me.is_master() || !self.peers[MYSELF].serves() {
             return Err(VoteRefused::NoSlots);
         }
+        if !server.profile().newcomers_vote && self.is_newcomer(server) {
+            return Err(VoteRefused::JustStarted);
+        }
         let (request, mine) = (header.current_epoch, self.epochs.current);
         if request < mine {
             return Err(VoteRefused::OldEpoch { request, mine });
@@ -77,6 +86,13 @@ impl Member {
                 Err(VoteRefused::SlotEpoch { slot, owner, request })
             }
             None => Ok(master),
+        }
+    }
+
+    /// A candidate whose slots are out of date never wins: it is told of the new owner of one.
+    fn correct_candidate(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
+        if server.profile().refusals_correct {
+            self.correct_sender(sender, header, server);
         }
     }
 

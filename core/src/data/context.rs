@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::keyspace::Expiry;
 use super::keyspace::used::Uses;
 use super::outcome::{Outcome, delete};
-use super::{Classes, Group, KeyEvent, Sizes};
+use super::{Args, Classes, Dialect, Group, IS_WHOLE, KeyEvent, Sizes};
 use crate::words::{Dice, Time};
 
 /// In which part a server plays when it runs a call.
@@ -39,6 +39,7 @@ pub struct Context {
     /// How many databases the server has; no key is in another one than the first.
     pub databases: i64,
     pub sight: Sight,
+    dialect: &'static Dialect,
     pub sizes: Sizes,
     /// What is remembered of the uses of keys.
     pub uses: Uses,
@@ -57,6 +58,8 @@ pub struct Context {
     pub ready: Vec<(Group, Bytes)>,
     /// Keys that this call found expired and deleted.
     pub(super) expired: Vec<Bytes>,
+    /// What replicas are told of fields that were found expired, with their keys.
+    pub(super) expired_fields: Vec<(Args, Bytes)>,
     /// Keys that went with their last element, which nobody was told of yet.
     pub(super) emptied: Vec<Bytes>,
     /// How the questions of this call came out.
@@ -86,6 +89,7 @@ impl Context {
             role,
             databases: DATABASES,
             sight: Sight::AllKeys,
+            dialect: &Dialect::REDIS_7_0,
             sizes: Sizes::USUAL,
             uses: Uses::Last,
             integers: Integers::Shared,
@@ -95,9 +99,20 @@ impl Context {
             woken_by: None,
             ready: Vec::new(),
             expired: Vec::new(),
+            expired_fields: Vec::new(),
             emptied: Vec::new(),
             seen: Seen::default(),
         }
+    }
+
+    /// The same with what other versions than 7.0 do otherwise.
+    pub fn with_dialect(self, dialect: &'static Dialect) -> Context {
+        Context { dialect, ..self }
+    }
+
+    /// What the server's version does otherwise; a small build has one version.
+    pub(super) fn dialect(&self) -> &'static Dialect {
+        if IS_WHOLE { self.dialect } else { &Dialect::REDIS_7_0 }
     }
 
     pub(super) fn tell(&mut self, class: Classes, name: &'static str, key: &Bytes) {
@@ -122,6 +137,12 @@ impl Context {
 
     /// Puts the DELs of the keys found expired before what the call itself propagates.
     pub(super) fn precede_with_expired(&mut self, mut outcome: Outcome) -> Outcome {
+        if IS_WHOLE && !self.expired_fields.is_empty() {
+            let (deletes, keys): (Vec<_>, Vec<_>) =
+                std::mem::take(&mut self.expired_fields).into_iter().unzip();
+            outcome.propagate.splice(0..0, deletes);
+            outcome.touched.splice(0..0, keys);
+        }
         if !self.expired.is_empty() {
             let expired = std::mem::take(&mut self.expired);
             let deletes = expired.iter().map(delete);

@@ -13,12 +13,13 @@
 use bytes::{Bytes, BytesMut};
 
 use super::command::row_of;
+use super::hash::times::expire_fields;
 use super::keyspace::Keyspace;
 use super::keyspace::used::{Used, Uses};
 use super::value::{Held, Value};
 use super::{
-    Args, Classes, Context, Flags, Group, KeySpec, Outcome, Reply, Role, Row, Seen, Spec, row,
-    rows, unknown_command, unknown_subcommand,
+    Args, Classes, Context, Flags, Group, IS_WHOLE, KeySpec, Outcome, Reply, Role, Row, Seen, Spec,
+    row, rows, unknown_command, unknown_subcommand,
 };
 
 /// A call under way.
@@ -72,6 +73,9 @@ impl Call<'_> {
 
     /// What is remembered of the uses of the key, if it is there.
     fn find(&mut self, key: &[u8]) -> Option<Used> {
+        if IS_WHOLE && self.keyspace.hash_with_due_fields(self.context.now).is_some() {
+            expire_fields(self.keyspace, self.context);
+        }
         let (used, expiry) = self.keyspace.peek(key)?;
         if expiry.is_none_or(|expiry| !expiry.is_past(self.context.now)) {
             return Some(used);
@@ -112,20 +116,17 @@ impl Call<'_> {
         key: &Bytes,
         change: impl FnOnce(&mut T) -> Result<R, Reply>,
     ) -> Result<Option<R>, Reply> {
-        if self.get::<T>(key)?.is_none() {
-            return Ok(None);
-        }
-        self.change_stored(key, change).map(Some)
+        if self.exists(key) { self.change_stored(key, change).map(Some) } else { Ok(None) }
     }
 
-    /// The same, of one that was just asked for.
+    /// The same, of one that was just found.
     fn change_stored<T: Held, R>(
         &mut self,
         key: &Bytes,
         change: impl FnOnce(&mut T) -> Result<R, Reply>,
     ) -> Result<R, Reply> {
         let changed = self.keyspace.change(key, |value| {
-            let changed = change(T::of_mut(value).expect("its type was asked for"))?;
+            let changed = change(T::of_mut(value).ok_or_else(wrong_type)?)?;
             Ok((changed, value.is_empty()))
         });
         let (changed, is_empty) = changed.expect("it was there a moment ago")?;
@@ -142,7 +143,7 @@ impl Call<'_> {
         key: &Bytes,
         change: impl FnOnce(&mut T) -> Result<R, Reply>,
     ) -> Result<R, Reply> {
-        if self.get::<T>(key)?.is_some() {
+        if self.exists(key) {
             return self.change_stored(key, change);
         }
         let mut made = T::default();
@@ -307,6 +308,7 @@ fn unknown(args: &[Bytes]) -> Reply {
 /// The DELs are propagated one by one, never as a transaction.
 pub fn active_expire(keyspace: &mut Keyspace, context: &mut Context, budget: usize) -> Outcome {
     if context.role == Role::Master {
+        expire_fields(keyspace, context);
         let expired = keyspace.drop_expired(context.now, budget);
         expired.iter().for_each(|key| context.tell(Classes::EXPIRED, "expired", key));
         context.ready.extend(expired.iter().map(|key| (Group::Stream, key.clone())));

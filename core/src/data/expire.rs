@@ -14,7 +14,7 @@ use super::execute::{Call, Done};
 use super::number::integer_argument;
 use super::outcome::delete;
 use super::string::{READ_FAST, STRING, WRITE_FAST};
-use super::{Classes, Context, Expiry, Group, KeyUse, Outcome, Reply, Row, Spec, c_text};
+use super::{Args, Classes, Context, Expiry, Group, KeyUse, Outcome, Reply, Row, Spec, c_text};
 
 /// What commands that set a time have in common.
 const SETS_TIME: Spec = Spec {
@@ -165,8 +165,9 @@ impl TimeForm {
     }
 }
 
+/// Under which condition a time is set.
 #[derive(Clone, Copy, Default)]
-struct Conditions {
+pub(super) struct Conditions {
     if_none: bool,
     if_some: bool,
     if_later: bool,
@@ -174,7 +175,7 @@ struct Conditions {
 }
 
 impl Conditions {
-    fn parse(words: &[Bytes]) -> Result<Conditions, Reply> {
+    pub fn parse(words: &[Bytes]) -> Result<Conditions, Reply> {
         let mut wanted = Conditions::default();
         for word in words {
             match word.to_ascii_uppercase().as_slice() {
@@ -199,7 +200,7 @@ impl Conditions {
         Ok(wanted)
     }
 
-    fn allow(self, before: Option<Expiry>, after: Expiry) -> bool {
+    pub fn allow(self, before: Option<Expiry>, after: Expiry) -> bool {
         let later = before.is_some_and(|before| after > before);
         let earlier = before.is_none_or(|before| after < before);
         !(self.if_none && before.is_some()
@@ -207,6 +208,16 @@ impl Conditions {
             || self.if_later && !later
             || self.if_earlier && !earlier)
     }
+}
+
+/// Deletes a key whose new time is already over, and returns what replicas are told.
+pub(super) fn end(call: &mut Call, key: &Bytes) -> Args {
+    call.remove(key);
+    match call.context.dialect().past_times_expire {
+        true => call.notify(Classes::EXPIRED, "expired", key),
+        false => call.notify(Classes::GENERIC, "del", key),
+    }
+    delete(key)
 }
 
 fn set_time(call: &mut Call, form: TimeForm) -> Done {
@@ -221,9 +232,7 @@ fn set_time(call: &mut Call, form: TimeForm) -> Done {
     }
     let done = Reply::Integer(1);
     if call.context.is_due(after) {
-        call.remove(key);
-        call.notify(Classes::GENERIC, "del", key);
-        return Ok(Outcome::changed(done, key, delete(key)));
+        return Ok(Outcome::changed(done, key, end(call, key)));
     }
     call.keyspace.set_expiry(key, Some(after));
     call.notify(Classes::GENERIC, "expire", key);
@@ -235,12 +244,12 @@ fn set_time(call: &mut Call, form: TimeForm) -> Done {
     Ok(Outcome::changed(done, key, told))
 }
 
-fn left(at: Expiry, now_ms: i64) -> i64 {
+pub(super) fn left(at: Expiry, now_ms: i64) -> i64 {
     at.millis().saturating_sub(now_ms).max(0)
 }
 
 /// The nearest second. The sum may take all 64 bits.
-fn in_seconds(millis: i64) -> i64 {
+pub(super) fn in_seconds(millis: i64) -> i64 {
     ((millis.max(0) as u64 + 500) / 1_000) as i64
 }
 

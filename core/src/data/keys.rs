@@ -150,9 +150,20 @@ fn keys(call: &mut Call) -> Done {
     Ok(Reply::Array(found).into())
 }
 
+/// The types that a value can have.
+const TYPES: [&str; 6] = ["string", "list", "set", "zset", "hash", "stream"];
+
 fn scan(call: &mut Call) -> Done {
-    let cursor = read_cursor(&call.args[1])?;
+    let cursor = read_cursor(&call.args[1], call.context.dialect())?;
     let options = ScanOptions::read(&call.args[2..], Scanned::Keys)?;
+    let is_known = |name: &[u8]| TYPES.iter().any(|one| name.eq_ignore_ascii_case(one.as_bytes()));
+    let mut named = call.args[2..].chunks(2).filter(|pair| pair[0].eq_ignore_ascii_case(b"TYPE"));
+    if call.context.dialect().types_are_known
+        && let Some(wanted) = named.find_map(|pair| pair.get(1).filter(|name| !is_known(name)))
+    {
+        let wanted = String::from_utf8_lossy(wanted);
+        return Err(Reply::error(format!("ERR unknown type name '{wanted}'")));
+    }
     let (mut page, next) = call.keyspace.scan(cursor, options.count);
     page.retain(|key| options.matches(key) && has_type(call, key, options.type_name.as_deref()));
     Ok(page_reply(next, page).into())
@@ -160,12 +171,13 @@ fn scan(call: &mut Call) -> Done {
 
 /// Whether the key is there and of the wanted type, if any is wanted.
 ///
-/// A master that finds a key expired deletes it, and then a scan for the type `none` names it.
+/// A master that finds a key expired deletes it, and then a scan for the type `none` may name it.
 fn has_type(call: &mut Call, key: &[u8], wanted: Option<&[u8]>) -> bool {
     match (call.lookup(key).map(Value::type_name), wanted) {
         (None, None) => false,
         (None, Some(wanted)) => {
-            call.context.role == Role::Master && wanted.eq_ignore_ascii_case(b"none")
+            let is_named = call.context.dialect().expired_keys_are_none;
+            is_named && call.context.role == Role::Master && wanted.eq_ignore_ascii_case(b"none")
         }
         (Some(_), None) => true,
         (Some(name), Some(wanted)) => wanted.eq_ignore_ascii_case(name.as_bytes()),

@@ -7,12 +7,12 @@
 //! overwritten keeps its place.
 //!
 //! How we differ: a clone is a snapshot and must cost nothing, so everything lives in persistent
-//! trees, ordered and therefore the same on every machine. Keys are numbered as they are added;
-//! the number gives their order in a slot and is the cursor of SCAN. Each key remembers its last
-//! use (`used`), and what it takes of the memory if somebody wants the sum (`weight`).
+//! trees, which are the same on every machine. The number of a key gives its order in a slot, and
+//! is the cursor of SCAN. Each key has its last use (`used`), and its memory (`weight`).
 
 mod expiry;
 mod large;
+mod marked;
 pub(in crate::data) mod used;
 pub(in crate::data) mod weight;
 
@@ -20,12 +20,12 @@ use bytes::Bytes;
 use imbl::{OrdMap, OrdSet};
 
 pub use self::expiry::Expiry;
-use self::large::{Large, is_large};
+use self::marked::{Mark, Marked};
 use self::used::{Used, Uses};
 use super::{Libraries, Value};
 use crate::words::{Digest, Slot, Time, slot_of_key};
 
-/// A key's number: how many keys were added before it, from 1.
+/// How many keys were added before a key, from 1.
 type Number = u64;
 
 #[derive(Clone, Debug)]
@@ -51,7 +51,7 @@ pub struct Keyspace {
     new: Used,
     /// The bytes that all keys take with their values, if that is counted.
     bytes: Option<u64>,
-    large: Large,
+    marked: Marked,
     libraries: Libraries,
 }
 
@@ -125,12 +125,12 @@ impl Keyspace {
         change: impl FnOnce(&mut Value) -> R,
     ) -> Option<R> {
         let entry = self.entries.get_mut(key)?;
-        let was_large = is_large(&entry.value);
+        let before = Mark::of(&entry.value);
         let changed = change(&mut entry.value);
         if let Some(sum) = &mut self.bytes {
             entry.weigh(key, sum);
         }
-        self.large.note(key, was_large, is_large(&entry.value));
+        self.marked.note(key, before, Mark::of(&entry.value));
         Some(changed)
     }
 
@@ -141,8 +141,8 @@ impl Keyspace {
 
     /// Stores a value under the key and removes the key's time to live.
     pub fn insert(&mut self, key: Bytes, value: Value) {
-        let before = self.entries.get(&key).is_some_and(|entry| is_large(&entry.value));
-        self.large.note(&key, before, is_large(&value));
+        let before = self.entries.get(&key).map_or(Mark::NONE, |entry| Mark::of(&entry.value));
+        self.marked.note(&key, before, Mark::of(&value));
         if let Some(entry) = self.entries.get_mut(&key) {
             entry.value = value;
             if let Some(sum) = &mut self.bytes {
@@ -179,7 +179,7 @@ impl Keyspace {
     /// Takes the key out; its value, if it was there.
     pub fn remove(&mut self, key: &[u8]) -> Option<Value> {
         let entry = self.entries.remove(key)?;
-        self.large.note(key, is_large(&entry.value), false);
+        self.marked.note(key, Mark::of(&entry.value), Mark::NONE);
         if let Some(sum) = &mut self.bytes {
             *sum -= u64::from(entry.bytes);
         }
@@ -257,7 +257,7 @@ impl Keyspace {
             last_number: self.last_number,
             new: self.new,
             bytes: self.bytes.map(|_| 0),
-            large: self.large.without_keys(),
+            marked: self.marked.without_keys(),
             libraries,
             ..Keyspace::default()
         };

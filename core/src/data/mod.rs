@@ -9,6 +9,7 @@ mod blocking;
 mod command;
 mod context;
 mod dataset;
+mod dialect;
 mod double;
 mod dump;
 mod execute;
@@ -45,21 +46,25 @@ mod zset;
 
 pub(crate) use command::c_text;
 pub use command::{
-    Begin, Categories, Find, Flags, Group, IS_WHOLE, KeyRule, KeySpec, KeyUse, Row, Spec,
-    has_lacked, lacked, row, rows, subcommands, unknown_command, unknown_subcommand,
+    Begin, Categories, Find, Flags, Group, IS_WHOLE, IfWhole, KeyRule, KeySpec, KeyUse, NEWER, Row,
+    Spec, has_lacked, lacked, row, rows, subcommands, unknown_command, unknown_subcommand,
 };
 pub use context::{Context, DATABASES, Integers, Role, Seen, Sight};
 pub use dataset::{dataset_digest, lengths_line, object_line, value_digest};
+pub use dialect::Dialect;
 pub use dump::rdb::{Aux, rdb_file};
 pub use dump::seal;
 pub use execute::{active_expire, counted, execute};
 pub use glob::glob_matches;
+pub use hash::times::dated_fields;
 pub use keyspace::used::Uses;
 pub use keyspace::weight::{Weighs, Weight};
 pub use keyspace::{Expiry, Keyspace};
 pub use library::{Abilities, Function, Libraries, Library, codes_of};
 pub use notify::{Classes, KeyEvent};
-pub use number::{format_digits, format_double, int_argument, integer_argument, parse_integer};
+pub use number::{
+    format_digits, format_double, int_argument, integer_argument, parse_integer, shortest_double,
+};
 pub use object::{TIE_TO_SLOT, random_key};
 pub use outcome::{Args, Outcome, Waits, in_transaction};
 pub use print::{PrintForm, print_reply};

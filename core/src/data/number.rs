@@ -64,6 +64,30 @@ pub fn format_double(value: f64) -> String {
     format_digits(value, 17)
 }
 
+/// Writes a double with as few digits as are needed to read it again (Redis 8.0, `util.c:
+/// d2string`, `fpconv_dtoa.c: emit_digits`).
+pub fn shortest_double(value: f64) -> String {
+    const WHOLE_MAX: f64 = (i64::MAX / 2) as f64;
+    if value == 0.0 || !value.is_finite() {
+        return format_double(value);
+    }
+    if value.abs() <= WHOLE_MAX && value.fract() == 0.0 {
+        return format!("{value:.0}");
+    }
+    let scientific = format!("{value:e}");
+    let (digits, exponent) =
+        scientific.split_once('e').expect("the scientific form has an exponent");
+    let exponent: i32 = exponent.parse().expect("the exponent is an integer");
+    let len = digits.bytes().filter(u8::is_ascii_digit).count() as i32;
+    let last = exponent - len + 1;
+    let is_short_whole = last >= 0 && exponent.abs() < len + 7;
+    if is_short_whole || last < 0 && (last > -7 || exponent.abs() < 4) {
+        return value.to_string();
+    }
+    let sign = if exponent < 0 { '-' } else { '+' };
+    format!("{digits}e{sign}{}", exponent.abs())
+}
+
 /// The same with fewer digits, as C's `%.*g` does; at least one.
 pub fn format_digits(value: f64, digits: i32) -> String {
     if !value.is_finite() {
@@ -90,6 +114,26 @@ pub fn format_digits(value: f64, digits: i32) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// As Valkey 9 answers to `ZINCRBY`.
+    #[test]
+    fn a_double_has_as_few_digits_as_it_needs() {
+        for (value, text) in [
+            (0.1, "0.1"),
+            (-0.25, "-0.25"),
+            (1e17, "100000000000000000"),
+            (4_611_686_018_427_387_904.0, "4611686018427387904"),
+            (1e20, "1e+20"),
+            (123_456_789_012_345_678_901.0, "123456789012345680000"),
+            (1e21, "1e+21"),
+            (1.5e-9, "1.5e-9"),
+            (0.000_001_5, "1.5e-6"),
+            (0.000_015, "0.000015"),
+            (f64::INFINITY, "inf"),
+        ] {
+            assert_eq!(shortest_double(value), text);
+        }
+    }
 
     #[test]
     fn an_integer_has_one_spelling() {

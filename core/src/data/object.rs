@@ -15,7 +15,7 @@
 use super::execute::{Call, Done};
 use super::number::{integer_argument, parse_integer};
 use super::string::STRING;
-use super::{Args, Context, Flags, Group, Integers, KeySpec, KeyUse, Keyspace};
+use super::{Args, Context, Dialect, Flags, Group, Integers, KeySpec, KeyUse, Keyspace};
 use super::{Outcome, Reply, Row, Spec, Uses, Value};
 
 const OBJECT: Spec = Spec {
@@ -37,7 +37,10 @@ pub(super) const ROWS: &[Row] = &[
             summary: "In which form the value of a key is kept",
             ..OBJECT
         },
-        run: |call| about(call, |value| Reply::bulk(value.encoding())),
+        run: |call| {
+            let dialect = call.context.dialect();
+            about(call, |value| Reply::bulk(encoding_in(value, dialect)))
+        },
     },
     Row {
         spec: Spec {
@@ -127,6 +130,28 @@ impl Encoding {
 /// A reply about the value of the key that is the second argument; null if it is missing.
 fn about(call: &mut Call, tell: impl FnOnce(&Value) -> Reply) -> Done {
     Ok(call.lookup(&call.args[2]).map_or(Reply::Null, tell).into())
+}
+
+/// The name of a value's form. Since Redis 7.2, small lists and sets are listpacks; a value that
+/// was large counts as small here as soon as it is.
+fn encoding_in(value: &Value, dialect: &Dialect) -> &'static str {
+    const LIST_BYTES_MAX: usize = 8_192;
+    const HEAD_BYTES: usize = 2;
+    const MEMBERS_MAX: usize = 128;
+    const MEMBER_BYTES_MAX: usize = 64;
+    if !dialect.packs_small_values {
+        return value.encoding();
+    }
+    let is_small = match value {
+        Value::List(list) => {
+            list.0.iter().map(|element| element.len() + HEAD_BYTES).sum::<usize>() <= LIST_BYTES_MAX
+        }
+        Value::Set(set) if value.encoding() == "hashtable" => {
+            set.len() <= MEMBERS_MAX && set.iter().all(|member| member.len() <= MEMBER_BYTES_MAX)
+        }
+        _ => false,
+    };
+    if is_small { "listpack" } else { value.encoding() }
 }
 
 /// How long ago the last use of a key was, or how many there were, if that is remembered.

@@ -10,6 +10,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::resp::lossless;
+use super::{Dialect, shortest_double};
 
 /// One reply, as the server means it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -49,6 +50,26 @@ pub enum Reply {
 }
 
 impl Reply {
+    /// The same with doubles in the digits of a version.
+    pub fn spelled_in(self, dialect: &Dialect) -> Reply {
+        let pairs = |pairs: Vec<(Reply, Reply)>| {
+            let spelled =
+                |(one, other): (Reply, Reply)| (one.spelled_in(dialect), other.spelled_in(dialect));
+            pairs.into_iter().map(spelled).collect()
+        };
+        match self {
+            Reply::Double(value) if dialect.shortest_doubles => {
+                Reply::Decimal(shortest_double(value))
+            }
+            Reply::Array(replies) => {
+                Reply::Array(replies.into_iter().map(|reply| reply.spelled_in(dialect)).collect())
+            }
+            Reply::Pairs(found) => Reply::Pairs(pairs(found)),
+            Reply::Table(found) => Reply::Table(pairs(found)),
+            other => other,
+        }
+    }
+
     pub const fn ok() -> Reply {
         Reply::simple("OK")
     }

@@ -19,12 +19,12 @@ use std::ops::Range;
 use bytes::Bytes;
 
 use super::execute::{Call, Done};
-use super::number::integer_argument;
+use super::number::{integer_argument, parse_integer};
 use super::sequence::Sequence;
 use super::sequence::named::Named;
 use super::string::STRING;
 use super::value::Held;
-use super::{Flags, KeyUse, Reply, Spec, c_text, glob_matches};
+use super::{Dialect, Flags, KeyUse, Reply, Spec, c_text, glob_matches};
 
 /// What SSCAN, HSCAN and ZSCAN have in common.
 pub(super) const SCAN_MEMBERS: Spec = Spec {
@@ -46,15 +46,25 @@ pub(super) fn scan_members<T: Held>(
     call: &mut Call,
     page: impl FnOnce(&T, u64, usize) -> (Vec<Entry>, u64),
 ) -> Done {
+    scan_parts(call, Scanned::Members, page)
+}
+
+/// The same of what has these options.
+pub(super) fn scan_parts<T: Held>(
+    call: &mut Call,
+    scanned: Scanned,
+    page: impl FnOnce(&T, u64, usize) -> (Vec<Entry>, u64),
+) -> Done {
     let args = call.args;
-    let cursor = read_cursor(&args[2])?;
+    let cursor = read_cursor(&args[2], call.context.dialect())?;
     let Some(value) = call.get::<T>(&args[1])? else {
         return Ok(page_reply(0, Vec::new()).into());
     };
-    let options = ScanOptions::read(&args[3..], Scanned::Members)?;
+    let options = ScanOptions::read(&args[3..], scanned)?;
     let (mut entries, next) = page(value, cursor, options.count);
     entries.retain(|(name, _)| options.matches(name));
-    let texts = entries.into_iter().flat_map(|(name, value)| [Some(name), value]);
+    let value = |value: Option<Bytes>| value.filter(|_| !options.names_only);
+    let texts = entries.into_iter().flat_map(|(name, text)| [Some(name), value(text)]);
     Ok(page_reply(next, texts.flatten().collect()).into())
 }
 
@@ -97,8 +107,14 @@ fn between(last: u64, next: u64) -> u64 {
 
 /// Reads a cursor as C's `strtoul` does: nothing at all is 0, a sign is allowed, a negative number
 /// counts down from 2^64, and a byte of zero ends it.
-pub(super) fn read_cursor(text: &[u8]) -> Result<u64, Reply> {
-    parse_cursor(text).ok_or_else(|| Reply::error("ERR invalid cursor"))
+pub(super) fn read_cursor(text: &[u8], dialect: &Dialect) -> Result<u64, Reply> {
+    let cursor = match dialect.cursors_are_numbers {
+        false => parse_cursor(text),
+        true => Some(text.trim_ascii_start())
+            .filter(|text| !text.is_empty() && parse_integer(text).is_none_or(|number| number >= 0))
+            .and_then(parse_cursor),
+    };
+    cursor.ok_or_else(|| Reply::error("ERR invalid cursor"))
 }
 
 fn parse_cursor(text: &[u8]) -> Option<u64> {
@@ -121,6 +137,8 @@ pub(super) enum Scanned {
     Keys,
     /// Those of one value: they have no types.
     Members,
+    /// Those of a hash, whose values may be left out.
+    Fields,
 }
 
 /// What is wanted of a page.
@@ -129,17 +147,24 @@ pub(super) struct ScanOptions {
     /// At least 1.
     pub count: usize,
     pub type_name: Option<Bytes>,
+    names_only: bool,
 }
 
 impl ScanOptions {
     /// Reads `[MATCH pattern] [COUNT count]` and, for keys, `[TYPE type]`, in any order.
     pub fn read(words: &[Bytes], scanned: Scanned) -> Result<ScanOptions, Reply> {
         let pattern = Bytes::from_static(b"*");
-        let mut options = ScanOptions { pattern, count: 10, type_name: None };
-        for option in words.chunks(2) {
-            let [word, value] = option else {
+        let mut options = ScanOptions { pattern, count: 10, type_name: None, names_only: false };
+        let mut words = words;
+        while let [word, rest @ ..] = words {
+            if scanned == Scanned::Fields && word.eq_ignore_ascii_case(b"NOVALUES") {
+                (options.names_only, words) = (true, rest);
+                continue;
+            }
+            let [value, rest @ ..] = rest else {
                 return Err(Reply::syntax_error());
             };
+            words = rest;
             match word.to_ascii_uppercase().as_slice() {
                 b"MATCH" => options.pattern = value.clone(),
                 b"TYPE" if scanned == Scanned::Keys => options.type_name = Some(value.clone()),

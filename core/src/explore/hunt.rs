@@ -1,4 +1,4 @@
-//! The hunt: a run in which a hazard comes true, as short as it can be.
+//! The hunt: a run in which something comes true, as short as it can be.
 //!
 //! The problem: one believes in a lost write when it happens before one's eyes, in few steps.
 //! Random faults soon lose one, but among dozens of others. The idea: what comes after the loss is
@@ -6,16 +6,17 @@
 //! pauses between the steps are made short and round. The cluster of a seed forms once, and each
 //! try begins with a copy of it.
 
-use super::schedule::{FAULTS_FOR, Fault, schedule};
+use super::auditor::rest;
+use super::quarry::{Lookout, Quarry};
+use super::schedule::Fault;
 use super::shrink::least;
-use crate::words::{Span, Time};
+use super::{orders, plots};
+use crate::words::Span;
 use crate::world::step::Step;
-use crate::world::{EventKind, Level, Setup, Trace, World};
+use crate::world::{Level, Setup, Trace, World};
 
-/// After its last step, a run has so long to show what it leads to.
-const PATIENCE: Span = Span::from_secs(30);
 /// Time is let pass in pieces, so that what comes true early is seen early.
-const PIECE: Span = Span::from_secs(1);
+const PIECE: Span = Span::from_millis(100);
 /// The pauses that a reader likes best, the best first.
 const PAUSES: [Span; 6] = [
     Span::ZERO,
@@ -28,10 +29,35 @@ const PAUSES: [Span; 6] = [
 /// To what else a pause may be rounded.
 const UNITS: [Span; 3] = [Span::from_secs(1), Span::from_millis(100), Span::from_millis(10)];
 
-/// The cluster of one seed, in which hazards are looked for.
+/// The cluster of one seed, in which something is looked for.
 #[derive(Clone)]
 pub struct Ground {
     world: World,
+}
+
+/// Which runs of a seed are played.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub enum Tactic {
+    /// Faults at random.
+    Random,
+    /// One outage, with every order of its messages in which at most so many are late.
+    Orders(u8),
+}
+
+/// What the runs of a seed have shown.
+#[derive(Clone, Debug, Default)]
+pub struct Scouted {
+    /// What came true, and the steps before it.
+    pub leads: Vec<(Quarry, Vec<Act>)>,
+    pub runs: u64,
+    pub events: u64,
+}
+
+/// Something came true after so many steps, and so long after the last of them.
+struct Sighting {
+    quarry: Quarry,
+    done: usize,
+    then: Span,
 }
 
 /// A step, and how much time passes before it.
@@ -41,11 +67,10 @@ pub struct Act {
     pub step: Step,
 }
 
-/// A run in which a hazard comes true.
+/// A run in which it comes true.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Find {
-    /// One of [`Hazard::WAYS`](crate::world::hazard::Hazard::WAYS).
-    pub way: &'static str,
+    pub quarry: Quarry,
     pub acts: Vec<Act>,
     /// How long after the last step it comes true.
     pub then: Span,
@@ -64,40 +89,39 @@ impl Ground {
         World::try_formed(setup.clone()).map(|world| Ground { world })
     }
 
-    /// The ways in which hazards come true among the random faults of the seed, each with the steps
-    /// that lead to it. Whoever waits for a lock lets time pass, so locks are shared in a run of
-    /// their own; and no operator disturbs the cluster.
-    pub fn search(&self) -> Vec<(&'static str, Vec<Act>)> {
-        let mut found: Vec<(&'static str, Vec<Act>)> = Vec::new();
-        for is_left_out in [is_of_locker, is_workload] {
-            let acts = self.acts(is_left_out);
-            self.play(&acts, |way, done, _| {
-                if !found.iter().any(|(known, _)| *known == way) {
-                    found.push((way, acts[..done].to_vec()));
+    /// Plays the runs of the seed, until all that is wanted has come true.
+    pub fn scout(&self, tactic: Tactic, wanted: &[Quarry]) -> Scouted {
+        let (mut scouted, mut wanted) = (Scouted::default(), wanted.to_vec());
+        let mut visit = |acts: &[Act]| {
+            let mut world = self.world.clone();
+            for Sighting { quarry, done, .. } in play(&mut world, acts, &wanted) {
+                wanted.retain(|&other| other != quarry);
+                scouted.leads.push((quarry, acts[..done].to_vec()));
+            }
+            scouted.runs += 1;
+            scouted.events += world.event_count() - self.world.event_count();
+            wanted.is_empty()
+        };
+        let setup = self.world.setup();
+        match tactic {
+            Tactic::Random => {
+                for plot in plots::random(setup) {
+                    if visit(&plot) {
+                        break;
+                    }
                 }
-                Goes::On
-            });
+            }
+            Tactic::Orders(bound) => {
+                orders::each(&self.world, &plots::one_outage(setup), bound, visit)
+            }
         }
-        found
+        scouted
     }
 
-    /// What happens to the cluster, but for some steps.
-    fn acts(&self, is_left_out: fn(&Step) -> bool) -> Vec<Act> {
-        let mut before = Span::ZERO;
-        let steps = schedule(self.world.setup()).into_iter();
-        let steps = steps.filter(|timed| timed.at < FAULTS_FOR && timed.deed.is_none());
-        let acts = steps.filter(|timed| !is_left_out(&timed.step)).map(|timed| {
-            let pause = Span::from_micros(timed.at.micros() - before.micros());
-            before = timed.at;
-            Act { pause, step: timed.step }
-        });
-        acts.collect()
-    }
-
-    /// The least of these steps after which a hazard comes true in this way, if it still does.
-    pub fn shorten(&self, way: &'static str, acts: &[Act]) -> Option<Find> {
+    /// The least of these steps after which it comes true, if it still does.
+    pub fn shorten(&self, quarry: Quarry, acts: &[Act]) -> Option<Find> {
         let mut acts = acts.to_vec();
-        let shows = |acts: &[Act]| self.shows(way, acts).is_some();
+        let shows = |acts: &[Act]| self.shows(quarry, acts).is_some();
         if !shows(&acts) {
             return None;
         }
@@ -105,19 +129,19 @@ impl Ground {
             let before = acts.len();
             acts = least(&acts, without, shows);
             for place in 0..acts.len() {
-                acts = self.with_better_pause(way, acts, place);
+                acts = self.with_better_pause(quarry, acts, place);
             }
-            let (done, then) = self.shows(way, &acts)?;
+            let Sighting { done, then, .. } = self.shows(quarry, &acts)?;
             acts.truncate(done);
             // Other pauses may make other steps needless.
             if acts.len() == before {
-                return Some(Find { way, acts, then });
+                return Some(Find { quarry, acts, then });
             }
         }
     }
 
     /// The same steps with the best pause before the one at `place` that changes nothing.
-    fn with_better_pause(&self, way: &'static str, acts: Vec<Act>, place: usize) -> Vec<Act> {
+    fn with_better_pause(&self, quarry: Quarry, acts: Vec<Act>, place: usize) -> Vec<Act> {
         let pause = acts[place].pause;
         let rounded = UNITS.iter().flat_map(|unit| {
             let down = pause.micros() / unit.micros() * unit.micros();
@@ -126,75 +150,46 @@ impl Ground {
         for better in PAUSES.into_iter().filter(|&one| one <= pause).chain(rounded) {
             let mut changed = acts.clone();
             changed[place].pause = better;
-            if better == pause || self.shows(way, &changed).is_some() {
+            if better == pause || self.shows(quarry, &changed).is_some() {
                 return changed;
             }
         }
         acts
     }
 
-    /// After how many of the steps a hazard comes true in this way, and how long after the last of
-    /// them.
-    fn shows(&self, way: &'static str, acts: &[Act]) -> Option<(usize, Span)> {
-        let mut shown = None;
-        self.play(acts, |seen, done, then| {
-            if seen != way {
-                return Goes::On;
-            }
-            shown = Some((done, then));
-            Goes::NoFurther
-        });
-        shown
-    }
-
-    /// Plays steps, and tells of each hazard: its way, how many steps were done before it, and how
-    /// long ago the last one was.
-    fn play(&self, acts: &[Act], mut tell: impl FnMut(&'static str, usize, Span) -> Goes) {
-        let (mut world, mut trace) = (self.world.clone(), Trace::new(Level::Facts));
-        let mut told = 0;
-        let mut look = |trace: &Trace, done: usize, since: Time| {
-            let hazards = trace.from(told).filter_map(|event| match &event.kind {
-                EventKind::Hazard(hazard) => Some((hazard.way(), event.at)),
-                _ => None,
-            });
-            let seen: Vec<_> = hazards.collect();
-            told = trace.len();
-            seen.into_iter().any(|(way, at)| tell(way, done, at.since(since)) == Goes::NoFurther)
-        };
-        let mut since = world.now();
-        for (done, Act { pause, step }) in acts.iter().enumerate() {
-            if *pause > Span::ZERO {
-                world.apply(&Step::Run(*pause), &mut trace);
-            }
-            if look(&trace, done, since) {
-                return;
-            }
-            since = world.now();
-            world.apply(step, &mut trace);
-        }
-        let end = since + PATIENCE;
-        while world.now() < end {
-            world.run_for(PIECE, &mut trace);
-            if look(&trace, acts.len(), since) {
-                return;
-            }
-        }
+    fn shows(&self, quarry: Quarry, acts: &[Act]) -> Option<Sighting> {
+        play(&mut self.world.clone(), acts, &[quarry]).pop()
     }
 }
 
-fn is_of_locker(step: &Step) -> bool {
-    matches!(step, Step::Client { .. } | Step::Command { .. })
-}
-
-fn is_workload(step: &Step) -> bool {
-    matches!(step, Step::Workload { .. })
-}
-
-/// Whether a run is of interest any longer.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Goes {
-    On,
-    NoFurther,
+/// Plays steps and waits for what they lead to, but no longer than until all is seen.
+fn play(world: &mut World, acts: &[Act], wanted: &[Quarry]) -> Vec<Sighting> {
+    let (mut trace, mut lookout) = (Trace::new(Level::Facts), Lookout::new(wanted));
+    let patience = rest(world.setup()) + Span::from_secs(5);
+    let mut seen = Vec::new();
+    for done in 0..=acts.len() {
+        let (since, next) = (world.now(), acts.get(done));
+        let end = since + next.map_or(patience, |act| act.pause);
+        loop {
+            let then = world.now().since(since);
+            seen.extend(lookout.look(world, &trace).into_iter().map(|quarry| Sighting {
+                quarry,
+                done,
+                then,
+            }));
+            if lookout.has_seen_all() {
+                return seen;
+            }
+            if world.now() >= end {
+                break;
+            }
+            world.run_until(end.min(world.now() + PIECE), &mut trace);
+        }
+        if let Some(act) = next {
+            world.apply(&act.step, &mut trace);
+        }
+    }
+    seen
 }
 
 /// Steps without some of them; the others keep their times.
@@ -212,7 +207,6 @@ fn without(acts: &[Act], from: usize, to: usize) -> Vec<Act> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::world::hazard::Hazard;
 
     fn setup(seed: u64) -> Setup {
         let mut setup = Setup { seed, ..Setup::default() };
@@ -222,15 +216,16 @@ mod tests {
 
     #[test]
     fn each_way_of_a_hazard_is_found_in_few_steps() {
-        let mut left = Hazard::WAYS.to_vec();
+        let mut left = Quarry::HAZARDS.to_vec();
         for seed in 1..200 {
             let ground = Ground::new(&setup(seed)).unwrap();
-            for (way, acts) in ground.search() {
-                let Some(place) = left.iter().position(|one| *one == way) else { continue };
-                let Some(find) = ground.shorten(way, &acts) else { continue };
+            for (quarry, acts) in ground.scout(Tactic::Random, &left).leads {
+                let Some(place) = left.iter().position(|one| *one == quarry) else { continue };
+                let Some(find) = ground.shorten(quarry, &acts) else { continue };
                 left.remove(place);
-                assert!(find.faults() <= 4, "{way}, seed {seed}: {find:?}");
-                assert_eq!(ground.shows(way, &find.acts), Some((find.acts.len(), find.then)));
+                assert!(find.faults() <= 4, "{quarry}, seed {seed}: {find:?}");
+                let again = ground.shows(quarry, &find.acts).unwrap();
+                assert_eq!((again.done, again.then), (find.acts.len(), find.then));
             }
             if left.is_empty() {
                 return;

@@ -5,14 +5,23 @@
 //! fault all nodes have a minute to agree. What is found is a script, [`shrink`] makes it short,
 //! and it plays in the shell like any other.
 //!
-//! `hunt` looks for what Redis permits and nobody wants, and makes short runs of it.
+//! `hunt` looks for what Redis permits and nobody wants, and makes short runs of it. `odds` says
+//! how likely that was, and `experiment` what a failure costs clients.
 //!
 //! - `schedule`: the faults of a seed; `operator`: who moves slots and plans failovers meanwhile;
-//!   `lockers`: who shares a lock; `report`: what came of it; `shrink`: less of the same.
+//!   `lockers`: who shares a lock; `report`: what came of it; `shrink`: less of the same;
+//! - `quarry`: what a hunt is after; `plots` and `orders`: the runs that it tries; `auditor`: the
+//!   invariants that need a whole run.
 
+mod auditor;
+mod experiment;
 mod hunt;
 mod lockers;
+mod odds;
 mod operator;
+mod orders;
+mod plots;
+mod quarry;
 mod report;
 mod schedule;
 mod shrink;
@@ -24,7 +33,11 @@ use crate::world::client::ClientNote;
 use crate::world::hazard::Hazard;
 use crate::world::invariant::Broken;
 use crate::world::{EventKind, Level, Setup, Trace, World};
-pub use hunt::{Act, Find, Ground};
+pub use auditor::Auditor;
+pub use experiment::{Cost, measure};
+pub use hunt::{Act, Find, Ground, Scouted, Tactic};
+pub use odds::{Course, Fork, Then};
+pub use quarry::Quarry;
 pub use report::{Run, Summary};
 pub use schedule::{FAULTS_FOR, Fault, HEAL_FOR, Timed, schedule};
 pub use shrink::shrink;

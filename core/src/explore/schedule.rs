@@ -148,6 +148,14 @@ pub fn schedule(setup: &Setup) -> Vec<Timed> {
     steps
 }
 
+/// So many faults of the paths between these nodes.
+pub(super) fn among(nodes: Vec<Port>, count: u64, dice: Dice) -> Vec<Step> {
+    const KINDS: [fn(&mut Draw) -> Option<Step>; 4] =
+        [|draw| draw.cut(Way::OneWay), |draw| draw.cut(Way::BothWays), slow, drop_kind];
+    let mut draw = Draw::on(nodes, dice);
+    (0..count).filter_map(|_| pick(&mut draw.dice, &KINDS)?(&mut draw)).collect()
+}
+
 /// What is known of the nodes while a schedule is drawn.
 struct Draw {
     dice: Dice,
@@ -163,7 +171,10 @@ impl Draw {
     fn new(setup: &Setup) -> Draw {
         let ports = setup.first_port..setup.first_port + setup.nodes();
         let nodes: Vec<Port> = ports.filter_map(Port::new).collect();
-        let dice = Dice::new(setup.seed, "schedule", 0);
+        Draw::on(nodes, Dice::new(setup.seed, "schedule", 0))
+    }
+
+    fn on(nodes: Vec<Port>, dice: Dice) -> Draw {
         let clocks = vec![0; nodes.len()];
         Draw { dice, nodes, dead: Vec::new(), paused: Vec::new(), cuts: Vec::new(), clocks }
     }

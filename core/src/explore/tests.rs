@@ -81,3 +81,58 @@ fn a_shrunken_schedule_still_breaks() {
     assert!(less.len() < steps.len());
     assert!(play(&setup, &less).broken.iter().any(|broken| broken.name == name));
 }
+
+#[test]
+fn without_a_replica_nobody_takes_over() {
+    let setup = |replicas| Setup { replicas, ..setup(5) };
+    let kill = [step("$ kill 7001")];
+    let watch = Span::from_secs(15);
+    let alone = measure(&setup(0), 50, &kill, watch).expect("it forms");
+    assert_eq!((alone.failover, alone.unserved), (None, watch));
+    let cost = measure(&setup(1), 50, &kill, watch).expect("it forms");
+    let failover = cost.failover.expect("a replica takes over");
+    assert!(failover > Span::from_secs(2) && failover < Span::from_secs(6), "{failover}");
+    assert!(cost.unserved >= failover && cost.errors > 0, "{cost:?}");
+}
+
+#[test]
+fn a_repair_helps_only_until_the_failover() {
+    let begin = World::formed(Setup { seed: 34, replicas: 1, ..setup(34) });
+    let (mut world, mut trace) = (begin.clone(), Trace::new(Level::Facts));
+    for line in ["$ workload 20/s keys 50", "$ partition 7001 | 7000 7002 7003 7004 7005"] {
+        world.apply(&step(line), &mut trace);
+    }
+    world.run_for(Span::from_secs(8), &mut trace);
+    let course = Course::new(begin, &trace).expect("a write is lost");
+    let just_before = Time::from_micros(course.at.micros() - 1_000);
+    let forks = course.forks(&[course.begins(), just_before]);
+    let happens = |fork: usize, then| {
+        (1..=10).filter(|&fate| course.happens(&forks[fork], then, fate)).count()
+    };
+    assert_eq!(happens(0, Then::AsBefore), 10, "nobody ends the partition");
+    assert_eq!(happens(0, Then::Repaired), 0);
+    assert_eq!(happens(1, Then::Repaired), 10, "the replica has the votes already");
+}
+
+#[test]
+fn a_cluster_that_is_down_fails_every_command() {
+    let setup = Setup { replicas: 0, ..setup(5) };
+    let cost =
+        |seconds| measure(&setup, 50, &[step("$ kill 7001")], Span::from_secs(seconds)).unwrap();
+    let in_ten_seconds = cost(20).errors - cost(10).errors;
+    assert!((450..=550).contains(&in_ten_seconds), "{in_ten_seconds}");
+    assert!(cost(20).bus_messages > cost(10).bus_messages);
+}
+
+#[test]
+fn the_hunt_finds_no_broken_invariant_where_all_rules_are_kept() {
+    for seed in 0..60 {
+        let scouted =
+            Ground::new(&setup(seed)).unwrap().scout(Tactic::Random, &[Quarry::Invariant]);
+        assert!(scouted.runs > 5 && scouted.leads.is_empty(), "seed {seed}: {:?}", scouted.leads);
+    }
+}
+
+fn step(line: &str) -> Step {
+    Step::parse(line).unwrap_or_else(|error| panic!("{line}: {error}"))
+}

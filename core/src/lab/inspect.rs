@@ -1,6 +1,8 @@
-//! Answers to the lines that change nothing: `$ events`, `$ why`, `$ beliefs`, `$ writes`, `$
-//! digest`, `$ nodes.conf`, `$ facts`, `$ log`.
+//! Answers to the lines that change nothing: `$ events`, `$ why`, `$ beliefs`, `$ writes`,
+//! `$ invariants`, `$ digest`, `$ nodes.conf`, `$ facts`, `$ log`.
 
+use crate::data;
+use crate::explore::Auditor;
 use crate::node::Opinion;
 use crate::view::{self, BeliefOf, Names, RoleOnStage, Truth};
 use crate::words::Span;
@@ -16,6 +18,7 @@ pub fn inspect(session: &Session, ask: &Ask) -> Vec<String> {
         Ask::Why(node) => why(session, *node),
         Ask::Beliefs(node) => Ok(beliefs(session, *node)),
         Ask::Writes => Ok(writes(session)),
+        Ask::Invariants => Ok(invariants(session)),
         Ask::Digest => Ok(vec![format!("{:016x}", session.world().digest())]),
         Ask::NodesConf(node) => nodes_conf(session, *node),
         Ask::Facts(node) => facts(session, *node),
@@ -97,11 +100,14 @@ fn belief_line(row: &view::Beliefs) -> String {
                 Opinion::Pfail => "PFAIL",
                 Opinion::Fail => "FAIL",
                 Opinion::Handshake => "handshake",
+                Opinion::Sdown => "SDOWN",
+                Opinion::Odown => "ODOWN",
             };
             let role = match opinion.role {
                 RoleOnStage::Master => "master".to_owned(),
                 RoleOnStage::Replica { of: Some(of) } => format!("replica of {of}"),
                 RoleOnStage::Replica { of: None } => "replica".to_owned(),
+                RoleOnStage::Sentinel => "Sentinel".to_owned(),
             };
             format!("{port} {judged} ({role}, epoch {})", opinion.config_epoch)
         })
@@ -116,6 +122,22 @@ fn writes(session: &Session) -> Vec<String> {
     let acknowledged = workload.ledger().count();
     let lost = session.world().hazards().lost().count();
     vec![format!("{acknowledged} writes acknowledged, {lost} lost")]
+}
+
+fn invariants(session: &Session) -> Vec<String> {
+    if !data::IS_WHOLE {
+        data::lacked();
+        return Vec::new();
+    }
+    let world = session.world();
+    let broken = Auditor::default().broken(world, session.trace());
+    if broken.is_empty() {
+        return vec!["no invariant is broken".to_owned()];
+    }
+    let lines = broken.iter().map(|one| {
+        line_of(one.at.since(world.origin()), &format!("Broken: {}: {}", one.name, one.detail))
+    });
+    lines.collect()
 }
 
 fn nodes_conf(session: &Session, node: Port) -> Lines {

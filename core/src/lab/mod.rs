@@ -41,6 +41,8 @@ pub use opening::own_key;
 pub use outgrown::Outgrown;
 pub use player::{Pause, Player};
 pub use shelf::{Fetch, SHELF, Shelf};
+#[cfg(feature = "whole")]
+pub(crate) use transcript::lines_of;
 pub use transcript::{perform, printed, setup_of};
 pub use watch::{Clock, Live, Served, Watched};
 

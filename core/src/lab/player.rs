@@ -85,6 +85,7 @@ impl Player {
             masters: setup.masters,
             replicas: setup.replicas,
             empty: setup.empty,
+            sentinels: setup.sentinels,
             is_standalone: !setup.config.cluster_enabled.is_on(),
             node_timeout: Span::from_millis(setup.config.node_timeout_ms),
             seed: setup.seed,

@@ -47,7 +47,7 @@ pub fn printed(world: &World, trace: &Trace, from: usize) -> Vec<String> {
 }
 
 /// What an event prints.
-pub(super) fn lines_of(world: &World, event: &Event) -> Vec<String> {
+pub(crate) fn lines_of(world: &World, event: &Event) -> Vec<String> {
     match &event.kind {
         EventKind::Refused(hint) => vec![format!("(refused) {hint}")],
         EventKind::Client(note) => {
@@ -77,6 +77,7 @@ pub fn setup_of(front: &FrontMatter) -> Setup {
     setup.masters = stage.masters;
     setup.replicas = stage.replicas;
     setup.empty = stage.empty;
+    setup.sentinels = stage.sentinels;
     if stage.is_standalone {
         setup.config.cluster_enabled = Switch::No;
     }
@@ -84,5 +85,6 @@ pub fn setup_of(front: &FrontMatter) -> Setup {
     if let Some(latency) = stage.latency {
         setup.delay.latency = latency;
     }
-    setup
+    let setup = setup.with_version(front.version);
+    Setup { profile: setup.profile.breaking(front.broken_rule), ..setup }
 }

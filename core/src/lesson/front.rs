@@ -8,7 +8,9 @@ use serde::{Deserialize, Serialize};
 use super::diagnostic::Findings;
 use super::settings::{self, Keys, Mistake, Placed, Settings};
 use super::written::as_yaml;
+use crate::node::{BrokenRule, Version};
 use crate::words::{ParseSpanError, Span, TextError};
+use crate::world::sentinels::COUNT_MAX;
 use crate::world::step::Port;
 
 /// What stands at the head of a lesson.
@@ -26,15 +28,13 @@ pub struct FrontMatter {
     /// Words that may take each other's places, a row for each variant; the first are in the text.
     #[serde(default)]
     pub variants: Vec<Vec<String>>,
-    pub redis: Version,
+    /// Whose rules the nodes follow.
+    #[serde(rename = "redis")]
+    pub version: Version,
+    /// The rule that they break on purpose.
+    #[serde(default)]
+    pub broken_rule: Option<BrokenRule>,
     pub cluster: Stage,
-}
-
-/// The versions of Redis that lessons are written for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Version {
-    #[serde(rename = "7.0")]
-    V7_0,
 }
 
 /// The nodes that a lesson begins with: a cluster that is formed, settled and without keys, or
@@ -50,6 +50,10 @@ pub struct Stage {
     /// Whether these are servers without cluster support.
     #[serde(default)]
     pub is_standalone: bool,
+    /// How many Sentinels watch the one master; they come after its replicas.
+    #[serde(default)]
+    pub sentinels: u16,
+    /// With Sentinels, their `down-after-milliseconds`.
     pub node_timeout: Span,
     pub seed: u64,
     /// How long a message takes from node to node, if the lesson says so.
@@ -65,7 +69,7 @@ impl Stage {
     /// How many nodes there are.
     pub fn node_count(&self) -> u16 {
         let formed = self.masters.saturating_mul(self.replicas.saturating_add(1));
-        formed.saturating_add(self.empty)
+        formed.saturating_add(self.empty).saturating_add(self.sentinels)
     }
 
     /// The nodes by name, masters first.
@@ -90,20 +94,33 @@ impl FrontMatter {
 }
 
 const NODE_TIMEOUT_DEFAULT: Span = Span::from_secs(15);
+const DOWN_AFTER_DEFAULT: Span = Span::from_secs(30);
 
 /// The keys of the front matter, and how each is written.
 #[rustfmt::skip]
 const KEYS: Keys = &[
     ("format", "format: 1"),
     ("redis", "redis: \"7.0\""),
+    ("valkey", "valkey: \"9\""),
     ("title", "title: A master dies"),
     ("about", "about: How six nodes notice that one is gone."),
     ("minutes", "minutes: 15"),
     ("misconception", "misconception: \"The cluster knows that a node is dead.\""),
     ("needs", "needs: hash-slots, redirects"),
+    ("broken-rule", "broken-rule: forgets-votes"),
     ("variants", "variants: |\n    user:1, 7001\n    user:2, 7002"),
     ("cluster", "cluster: { masters: 3, replicas: 1, node-timeout: 5s, seed: 7 }"),
     ("servers", "servers: 5 standalone"),
+    ("sentinel", "sentinel: { replicas: 2, sentinels: 3, down-after: 5s }"),
+];
+
+/// The keys of its `sentinel`.
+#[rustfmt::skip]
+const SENTINEL_KEYS: Keys = &[
+    ("replicas", "replicas: 2"),
+    ("sentinels", "sentinels: 3"),
+    ("down-after", "down-after: 5s"),
+    ("seed", "seed: 7"),
 ];
 
 /// The keys of its `cluster`.
@@ -159,42 +176,104 @@ fn read_settings(text: &str, findings: &mut Findings) -> Result<Option<FrontMatt
     let mut settings = settings::read(text, KEYS)?;
     let format: Placed<u32> = settings.needed("format", Settings::number)?;
     let minutes = settings.needed("minutes", Settings::number)?.value;
-    let redis = settings.needed("redis", Settings::text)?;
+    let valkey = settings.text("valkey")?;
+    let (program, number) = match valkey {
+        Some(number) => ("valkey", number),
+        None => ("redis", settings.needed("redis", Settings::text)?),
+    };
+    let has_both = program == "valkey" && settings.text("redis")?.is_some();
     let title = settings.needed("title", Settings::text)?.value;
     let about = settings.needed("about", Settings::text)?.value;
     let misconception = settings.needed("misconception", Settings::text)?.value;
     let needs = settings.text("needs")?.map(|needs| names(&needs.value)).unwrap_or_default();
+    let broken_rule = settings.text("broken-rule")?.and_then(|name| check_rule(&name, findings));
     let variants = settings.text("variants")?.map(|rows| read_variants(&rows, findings));
-    let cluster = settings.settings("cluster", STAGE_KEYS)?;
-    let cluster = match (settings.text("servers")?, cluster) {
-        (None, None) => return Err(settings.missing("cluster")),
-        (None, Some(cluster)) => read_stage(cluster, findings)?,
-        (Some(servers), None) => check_servers(&servers, findings),
-        (Some(servers), Some(_)) => {
-            let message = "a lesson plays on a cluster or on servers, not on both";
-            wrong(&servers, message, "leave one of `cluster` and `servers` out", findings);
-            None
-        }
-    };
+    let cluster = read_nodes(&mut settings, findings)?;
     if format.value != 1 {
         let message = format!("this program reads format 1, not {}", format.value);
         wrong(&format, &message, "write: format: 1", findings);
     }
-    if redis.value != "7.0" {
-        let message = format!("hashslot does not simulate Redis {}", redis.value);
-        wrong(&redis, &message, "write: redis: \"7.0\"", findings);
+    let version = Version::of(program, &number.value);
+    if has_both {
+        let message = "the nodes follow the rules of Redis or of Valkey, not of both";
+        wrong(&number, message, "leave one of `redis` and `valkey` out", findings);
+    } else if version.is_none() {
+        let program = if program == "redis" { "Redis" } else { "Valkey" };
+        let message = format!("hashslot does not simulate {program} {}", number.value);
+        let help = "write redis: \"7.0\" or \"8.0\", or valkey: \"8.1\" or \"9\"";
+        wrong(&number, &message, help, findings);
     }
-    let cluster = cluster.filter(|_| format.value == 1 && redis.value == "7.0");
-    let redis = Version::V7_0;
-    Ok(cluster.map(|cluster| FrontMatter {
+    let version = version.filter(|_| format.value == 1 && !has_both);
+    Ok(cluster.zip(version).map(|(cluster, version)| FrontMatter {
         title,
         about,
         minutes,
         misconception,
         needs,
         variants: variants.unwrap_or_default(),
-        redis,
+        version,
+        broken_rule,
         cluster,
+    }))
+}
+
+/// The rule of this name.
+fn check_rule(written: &Placed<String>, findings: &mut Findings) -> Option<BrokenRule> {
+    let rule = BrokenRule::named(&written.value);
+    if rule.is_none() {
+        let help = format!("write one of: {}", BrokenRule::ALL.map(|(name, _)| name).join(", "));
+        wrong(written, "hashslot cannot break this rule", &help, findings);
+    }
+    rule
+}
+
+/// The stage, in whichever of the three ways it is written.
+fn read_nodes(settings: &mut Settings, findings: &mut Findings) -> Result<Option<Stage>, Mistake> {
+    let cluster = settings.settings("cluster", STAGE_KEYS)?;
+    let sentinel = settings.settings("sentinel", SENTINEL_KEYS)?;
+    match (settings.text("servers")?, cluster, sentinel) {
+        (None, None, None) => Err(settings.missing("cluster")),
+        (None, Some(cluster), None) => read_stage(cluster, findings),
+        (Some(servers), None, None) => Ok(check_servers(&servers, findings)),
+        (None, None, Some(sentinel)) => read_sentinels(sentinel, findings),
+        (Some(servers), Some(_), _) => {
+            let message = "a lesson plays on a cluster or on servers, not on both";
+            wrong(&servers, message, "leave one of `cluster` and `servers` out", findings);
+            Ok(None)
+        }
+        (.., Some(sentinel)) => {
+            Err(sentinel
+                .mistake("`sentinel` has its own servers", "leave `cluster` and `servers` out"))
+        }
+    }
+}
+
+/// One master, its replicas, and Sentinels.
+fn read_sentinels(
+    mut settings: Settings,
+    findings: &mut Findings,
+) -> Result<Option<Stage>, Mistake> {
+    let replicas = settings.number("replicas")?.map_or(2, |count| count.value);
+    let sentinels = settings.number("sentinels")?.map_or(3, |count| count.value);
+    let seed = settings.number("seed")?.map_or(0, |seed| seed.value);
+    let Some(down_after) = check_span(settings.text("down-after")?, findings) else {
+        return Ok(None);
+    };
+    let node_timeout = down_after.unwrap_or(DOWN_AFTER_DEFAULT);
+    if sentinels == 0 || sentinels > COUNT_MAX || replicas > COUNT_MAX || node_timeout.millis() == 0
+    {
+        let help = "write 1 to 10 sentinels, at most 10 replicas, and at least down-after: 1ms";
+        return Err(settings.mistake("a number is out of range", help));
+    }
+    Ok(Some(Stage {
+        masters: 1,
+        replicas,
+        empty: 0,
+        is_standalone: true,
+        sentinels,
+        node_timeout,
+        seed,
+        latency: None,
     }))
 }
 
@@ -233,6 +312,7 @@ fn check_servers(written: &Placed<String>, findings: &mut Findings) -> Option<St
             replicas: 0,
             empty: count,
             is_standalone: true,
+            sentinels: 0,
             node_timeout: NODE_TIMEOUT_DEFAULT,
             seed: 0,
             latency: None,
@@ -262,6 +342,7 @@ fn read_stage(mut settings: Settings, findings: &mut Findings) -> Result<Option<
         replicas: replicas.unwrap_or(0),
         empty: empty.unwrap_or(0),
         is_standalone: false,
+        sentinels: 0,
         node_timeout: node_timeout.unwrap_or(NODE_TIMEOUT_DEFAULT),
         seed,
         latency,

@@ -34,13 +34,14 @@ use serde::{Deserialize, Serialize};
 
 use crate::words::{Document, TextError};
 
+pub use crate::node::Version;
 pub use answer::is_answer;
 pub use beside::{kind_of_picture, with_links, with_pictures};
 pub use blocks::Where;
 pub use diagnostic::{Colour, Diagnostic, render_all};
 pub use expected::{ExpectedLine, Ids, Order, Pattern, Piece, escape, matches};
 pub use finding::{Finding, Flaw, Mismatch};
-pub use front::{FrontMatter, Stage, Version};
+pub use front::{FrontMatter, Stage};
 pub use goal::{Budget, Goal, Tool, Unit, Use, Wanted, What};
 pub use lab::{Exchange, Lab};
 pub use look::{Look, Sight};
@@ -124,7 +125,8 @@ impl Lesson {
             misconception: String::new(),
             needs: Vec::new(),
             variants: Vec::new(),
-            redis: Version::V7_0,
+            broken_rule: None,
+            version: Version::default(),
             cluster: stage,
         };
         let source = format!("# {title}\n\n{text}\n");
@@ -139,6 +141,17 @@ impl Lesson {
             Ok(document) => Lesson::parse(file, &document.text),
             Err(unreadable) => Err(vec![Diagnostic::of_file(file, unreadable)]),
         }
+    }
+
+    /// The same text with the rules of another server.
+    pub fn source_for(&self, version: Version) -> String {
+        let is_server = |line: &&str| {
+            let key = line.split(':').next().unwrap_or_default().trim_matches([' ', '"', '\'']);
+            ["redis", "valkey"].contains(&key)
+        };
+        // The front matter comes first, and has such a line.
+        let line = self.source.lines().find(is_server).unwrap_or_default();
+        self.source.replacen(line, &version.front_matter(), 1)
     }
 
     /// A mistake of this lesson that its run has shown, in a line numbered from 1.

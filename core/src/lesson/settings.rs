@@ -142,6 +142,11 @@ impl Settings {
         read(self, key)?.ok_or_else(|| self.missing(key))
     }
 
+    /// A mistake in these settings as a whole.
+    pub fn mistake(&self, message: &str, help: &str) -> Mistake {
+        Mistake::new(self.place, 1, message.to_owned(), help)
+    }
+
     pub fn missing(&self, key: &str) -> Mistake {
         let help = format!("write: {}", self.example(key));
         match self.entries.iter().find(|(written, _)| written.value == key) {

@@ -8,11 +8,17 @@ use bytes::Bytes;
 use crate::cluster;
 use crate::data::{Reply, Spec};
 use crate::port::bus::Publication;
-use crate::server::{Asked, Mode, NO_CLUSTER, Reach, Server};
+use crate::server::{Additions, Asked, Heard, Mode, NO_CLUSTER, Reach, Server};
 use crate::words::ConnId;
 
 /// What stands in the place of a [`Member`](crate::cluster::Member).
-pub struct Alone;
+pub struct Alone(Additions);
+
+impl Alone {
+    pub fn of(server: &Server) -> Alone {
+        Alone(server.profile().additions)
+    }
+}
 
 impl Mode for Alone {
     fn redirect(&self, _: &Server, _: &Spec, _: &[Asked<'_>], _: ConnId) -> Option<Reply> {
@@ -23,6 +29,10 @@ impl Mode for Alone {
         None
     }
 
+    fn additions(&self) -> Additions {
+        self.0
+    }
+
     fn commands(&self) -> Vec<&'static Spec> {
         cluster::specs().collect()
     }
@@ -30,6 +40,10 @@ impl Mode for Alone {
     fn run(&mut self, _: &mut Server, _: &'static Spec, _: ConnId, _: &[Bytes]) -> Reply {
         Reply::error(NO_CLUSTER)
     }
+
+    fn obey(&mut self, _: &mut Server, _: &[Bytes]) {}
+
+    fn hear_taker(&mut self, _: &mut Server, _: ConnId, _: Heard) {}
 
     fn debug(&mut self, _: &mut Server, _: ConnId, _: &[Bytes]) -> Option<Reply> {
         None

@@ -2,16 +2,19 @@
 //!
 //! [`Node::handle`] takes the time and an input and gives effects; there is no clock, no socket and
 //! no other node in here. A node is a redis-server ([`Server`]) and what it knows of its cluster
-//! ([`Member`]), or a server alone, if `cluster-enabled` says no. Here is only said which input
-//! goes to whom, and in which order both act.
+//! ([`Member`]), or a server alone, if `cluster-enabled` says no; such a server may be a
+//! [`Sentinel`]. Here is only said which input goes to whom, and in which order both act.
 
 mod alone;
 mod calm;
+mod sighted;
 mod view;
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use crate::cluster::{Beginning, Member};
+use crate::data::IfWhole;
+use crate::sentinel::{self, Sentinel};
 use crate::server::{Expected, Mode, Refused, Server, Start};
 use crate::words::{Addr, Dice, Span, Time};
 use alone::Alone;
@@ -20,21 +23,23 @@ pub use crate::cluster::{
     Belief, Corrupt, Drawn, Durable, Exchanged, Linked, Open, Opinion, PeerIdx, Role, Round,
     draw_oldest, draw_told,
 };
+pub use crate::port::alert::{Alert, Figure, Signal};
 pub use crate::port::bus::{
     Body, Gossip, Header, Health, Kind, Manual, Message, Publication, Shared, Update,
     digest_heartbeat,
 };
 pub use crate::port::fact::{
     ElectionImpossible, EpochSet, Fact, FailCleared, FailoverWay, FullSyncReason, HandoverRefused,
-    ImportReason, MigrationFailure, MigrationRefused, ReplicaReason, ResetKind, StateHeld,
-    StateReason, Topic, UpdateIgnored, VoteIgnored, VoteRefused,
+    ImportReason, MigrationFailure, MigrationRefused, Reassignment, ReplicaReason, ResetKind,
+    StateHeld, StateReason, Topic, UpdateIgnored, VoteIgnored, VoteRefused,
 };
 pub use crate::port::flags::Flags;
 pub use crate::port::notice::{Gave, Held, Identity, LoadedFrom, NotContinued, Notice, Told};
 pub use crate::port::stream::{Part, ReplId};
 pub use crate::port::{Caused, Effect, Effects, Input, Packet, Service};
 pub use crate::server::{
-    BrokenRule, Config, End, Endpoint, Found, Fsync, LinkPhase, Profile, Switch, process_id,
+    BrokenRule, Config, End, Endpoint, Found, Fsync, LinkPhase, Profile, Switch, UnknownVersion,
+    Version, process_id,
 };
 
 /// What a node is made from.
@@ -60,6 +65,7 @@ pub struct Node {
     server: Server,
     /// Nothing if it stands alone.
     member: Option<Member>,
+    sentinel: IfWhole<Sentinel>,
     identity: Identity,
 }
 
@@ -86,11 +92,29 @@ impl Node {
         let has_files = durable.is_some() || is_alone && incarnation > 0;
         let identity = if has_files { Identity::Loaded } else { Identity::Made };
         let beginning = (!is_alone).then(|| Beginning::new(durable, addr, now.millis(), &mut dice));
-        let role = beginning.as_ref().map_or(crate::data::Role::Master, Beginning::part);
+        let own =
+            config.replica_of.map_or(crate::data::Role::Master, |_| crate::data::Role::Replica);
+        let role = beginning.as_ref().map_or(own, Beginning::part);
         let start = Start { addr, seed, incarnation, config, profile, now, dice, role, found };
-        let server = Server::new(start);
-        let member = beginning.map(|beginning| Member::new(beginning, &server));
-        Node { server, member, identity }
+        let mut server = Server::new(start);
+        let member = beginning.map(|beginning| Member::new(beginning, &mut server));
+        let mut sentinel = IfWhole::NONE;
+        if server.config().sentinel.is_on() {
+            sentinel.fill(|| Sentinel::new(&mut server));
+        }
+        Node { server, member, sentinel, identity }
+    }
+
+    /// A Sentinel that starts again reads the file that its last process wrote.
+    pub fn inherit(&mut self, last: &Node) {
+        if let Some(sentinel) = last.sentinel.get() {
+            self.sentinel.fill(|| sentinel.restarted(self.server.now_ms()));
+        }
+    }
+
+    /// How long it is until its next tick, if this is not always the same.
+    pub fn draw_period(&self, dice: &mut Dice) -> Option<Span> {
+        self.sentinel.get().map(|_| sentinel::draw_period(dice))
     }
 
     /// Takes one input in; what the node does because of it is added to `out`.
@@ -130,12 +154,15 @@ impl Node {
         if matches!(input, Input::Tick) && self.server.is_busy() {
             return;
         }
+        if let Some(sentinel) = self.sentinel.get_mut() {
+            return sentinel.handle(&mut self.server, input);
+        }
         let Node { server, member, .. } = self;
         let Some(member) = member else {
             return match input {
                 Input::Started => self.announce(),
                 Input::Tick => server.tick(),
-                other => server.handle(&mut Alone, other),
+                other => server.handle(&mut Alone::of(server), other),
             };
         };
         member.verify_slots_of_keys(server);
@@ -188,12 +215,15 @@ impl Node {
     }
 
     fn serve_clients(&mut self) {
+        if let Some(sentinel) = self.sentinel.get_mut() {
+            return self.server.before_sleep(sentinel);
+        }
         match &mut self.member {
             Some(member) => {
                 member.close_shard_channels(&mut self.server);
                 self.server.before_sleep(member);
             }
-            None => self.server.before_sleep(&mut Alone),
+            None => self.server.before_sleep(&mut Alone::of(&self.server)),
         }
     }
 
@@ -220,10 +250,29 @@ pub fn specs() -> impl Iterator<Item = &'static crate::data::Spec> {
     crate::server::specs().chain(crate::cluster::specs())
 }
 
+/// The same with what only newer versions and Sentinels have.
+pub fn specs_ever() -> impl Iterator<Item = &'static crate::data::Spec> {
+    specs().chain(newer_specs().iter().copied())
+}
+
+fn newer_specs() -> &'static [&'static crate::data::Spec] {
+    static ALL: LazyLock<Vec<&'static crate::data::Spec>> = LazyLock::new(|| {
+        let of_version = |version| {
+            let profile = Profile::of(version);
+            let of_cluster: Vec<_> = crate::cluster::specs_of(&profile).collect();
+            profile.additions.specs().chain(of_cluster)
+        };
+        let all = Version::ALL.into_iter().flat_map(of_version).chain(sentinel::specs());
+        all.filter(|spec| !specs().any(|known| known.name == spec.name)).collect()
+    });
+    // A small build has none of them, and need not carry what looks for them.
+    if crate::data::IS_WHOLE { &ALL } else { &[] }
+}
+
 /// What there is to say of the command that a call names, in any case.
 pub fn spec_of(args: &[bytes::Bytes]) -> Option<&'static crate::data::Spec> {
     let is_said = |(word, at): (&str, usize)| {
         args.get(at).is_some_and(|arg| arg.eq_ignore_ascii_case(word.as_bytes()))
     };
-    specs().find(|spec| spec.name.split('|').zip(0..).all(is_said))
+    specs_ever().find(|spec| spec.name.split('|').zip(0..).all(is_said))
 }

@@ -4,25 +4,53 @@
 
 use std::sync::Arc;
 
-use super::{Belief, Config, Durable, End, Found, Health, Node, Open};
+use super::{Belief, Config, Durable, End, Found, Health, Node, Open, Role, sighted};
 use crate::cluster::Member;
-use crate::data::Keyspace;
+use crate::data::{IS_WHOLE, Keyspace};
 use crate::server::Replication;
 use crate::words::{ConnId, NodeId, Slot, SlotSet};
 
 impl Node {
-    /// Its id in the cluster; a server alone has only the name of its run.
+    /// Its id in the cluster, or as a Sentinel; a server alone has only the name of its run.
     pub fn id(&self) -> NodeId {
+        if let Some(sentinel) = self.sentinel.get() {
+            return sentinel.id();
+        }
         self.member.as_ref().map_or_else(|| self.server.run_id(), Member::id)
     }
 
+    /// The id that stands for it in the beliefs of others, and in [`Node::master`].
+    pub fn known_as(&self) -> NodeId {
+        if IS_WHOLE && self.is_alone() { NodeId::at(self.server.listens_at()) } else { self.id() }
+    }
+
+    #[inline(always)]
+    pub fn is_sentinel(&self) -> bool {
+        self.sentinel.get().is_some()
+    }
+
+    /// What it takes itself for.
+    pub fn role(&self) -> Role {
+        match self.is_master() {
+            true => Role::Master,
+            false if self.is_sentinel() => Role::Sentinel,
+            false => Role::Replica { of: self.master() },
+        }
+    }
+
     pub fn is_master(&self) -> bool {
-        self.member.as_ref().is_none_or(Member::is_master)
+        match &self.member {
+            Some(member) => member.is_master(),
+            None => !self.is_sentinel() && self.config().replica_of.is_none(),
+        }
     }
 
     /// The master that this node replicates.
     pub fn master(&self) -> Option<NodeId> {
-        self.member.as_ref()?.master()
+        match &self.member {
+            None if IS_WHOLE => self.config().replica_of.map(NodeId::at),
+            member => member.as_ref()?.master(),
+        }
     }
 
     pub fn health(&self) -> Health {
@@ -62,11 +90,23 @@ impl Node {
     /// What this node believes of every node that it knows, itself first.
     pub fn beliefs(&self) -> impl Iterator<Item = Belief<'_>> {
         let offset = self.replication().offset();
-        self.member.iter().flat_map(move |member| member.beliefs(offset))
+        let mut of_member = self.member.iter().flat_map(move |member| member.beliefs(offset));
+        let mut sighted = self.sighted().into_iter();
+        std::iter::from_fn(move || of_member.next().or_else(|| IS_WHOLE.then(|| sighted.next())?))
+    }
+
+    /// What it believes as a Sentinel.
+    #[inline(always)]
+    fn sighted(&self) -> Vec<Belief<'_>> {
+        let Some(sentinel) = self.sentinel.get() else { return Vec::new() };
+        sighted::beliefs(sentinel, self.server.listens_at())
     }
 
     /// What this node believes of another one; `None` if it does not know it.
     pub fn belief_about(&self, id: NodeId) -> Option<Belief<'_>> {
+        if self.is_sentinel() {
+            return self.sighted().into_iter().find(|belief| belief.id == id);
+        }
         self.member.as_ref()?.belief_about(id, self.replication().offset())
     }
 

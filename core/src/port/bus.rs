@@ -11,6 +11,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::flags::Flags;
+use crate::data::IS_WHOLE;
 use crate::words::{Addr, Digest, NodeId, SlotSet};
 
 /// One message on the bus.
@@ -36,6 +37,10 @@ pub struct Header {
     /// Its own slots, or its master's if it is a replica.
     pub slots: SlotSet,
     pub master: Option<NodeId>,
+    /// The id of its shard, if shards have ids.
+    pub shard: Option<NodeId>,
+    /// Whom it was told to forget, and the last second of that, if it spreads such news.
+    pub forgotten: Vec<(NodeId, u64)>,
     pub flags: Flags,
     pub state: Health,
     pub manual: Manual,
@@ -167,6 +172,8 @@ impl Header {
             offset: 0,
             slots: SlotSet::default(),
             master: None,
+            shard: None,
+            forgotten: Vec::new(),
             flags: Flags::MASTER,
             state: Health::Ok,
             manual: Manual::None,
@@ -185,8 +192,12 @@ impl Header {
         digest.word(self.slots.fingerprint());
         digest.word(u64::from(self.flags.bits()));
         digest.word(self.state as u64);
-        if let Some(master) = &self.master {
-            digest.bytes(master.as_bytes());
+        for id in self.master.iter().chain(&self.shard) {
+            digest.bytes(id.as_bytes());
+        }
+        for (id, until_s) in self.forgotten.iter().filter(|_| IS_WHOLE) {
+            digest.bytes(id.as_bytes());
+            digest.word(*until_s);
         }
         digest.word(self.manual as u64);
         self.seal = digest.value();

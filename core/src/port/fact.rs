@@ -7,9 +7,11 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::alert::Alert;
 use super::bus::Health;
 use super::notice::Notice;
 use super::stream::ReplId;
+use crate::data::IS_WHOLE;
 use crate::words::{Addr, NodeId, Slot};
 
 /// What a node noticed. Times are in milliseconds of the node's own clock.
@@ -61,6 +63,8 @@ pub enum Fact {
     KeysMigrated { slot: Slot, to_port: u16, count: u64 },
     KeysCopied { slot: Slot, to_port: u16, count: u64 },
     MigrationFailed { slot: Slot, to_port: u16, why: MigrationFailure },
+    SlotsLeaving { count: u16, first: Slot, to: NodeId },
+    SlotsKept { count: u16, first: Slot, to: NodeId },
     UpdateSent { to: NodeId, about: NodeId },
     UpdateIgnored { about: NodeId, why: UpdateIgnored },
     PeerRoleChanged { peer: NodeId, master: Option<NodeId> },
@@ -70,6 +74,7 @@ pub enum Fact {
     // Elections.
     ElectionScheduled { master: NodeId, delay_ms: u64, rank: u64, offset: u64 },
     RankRaised { rank: u64, added_ms: u64 },
+    ElectionMoved { rank: u64, shards: u64, left_ms: u64 },
     ElectionImpossible { master: NodeId, why: ElectionImpossible },
     ElectionStalled { master: NodeId, why: ElectionImpossible },
     ElectionStarted { epoch: u64, needed: u64 },
@@ -105,6 +110,20 @@ pub enum Fact {
     FileRewritten { keys: u64 },
     // What only stands in the log.
     Logged(Notice),
+
+    // Without a cluster. `line` is what the log says.
+    Reassigned { how: Reassignment, line: Box<str> },
+    Alert(Alert),
+}
+
+/// What happens to the role of a server without a cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Reassignment {
+    Follows(Addr),
+    Leads,
+    /// FAILOVER.
+    SwapBegun,
+    SwapAborted,
 }
 
 /// What a fact is about.
@@ -124,10 +143,12 @@ pub enum Topic {
     Replication,
     /// What only stands in the log.
     Notices,
+    /// Servers without a cluster, and their Sentinels.
+    Standalone,
 }
 
 impl Topic {
-    pub const ALL: [Topic; 8] = [
+    pub const ALL: [Topic; 9] = [
         Topic::Meeting,
         Topic::Failures,
         Topic::Elections,
@@ -136,6 +157,7 @@ impl Topic {
         Topic::Moves,
         Topic::Replication,
         Topic::Notices,
+        Topic::Standalone,
     ];
 }
 
@@ -218,6 +240,7 @@ pub enum ElectionImpossible {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum VoteRefused {
     NoSlots,
+    JustStarted,
     OldEpoch { request: u64, mine: u64 },
     AlreadyVoted { epoch: u64 },
     IsMaster,
@@ -335,6 +358,7 @@ impl Fact {
             | Fact::StateHeld { .. } => Topic::Failures,
             Fact::ElectionScheduled { .. }
             | Fact::RankRaised { .. }
+            | Fact::ElectionMoved { .. }
             | Fact::ElectionImpossible { .. }
             | Fact::ElectionStalled { .. }
             | Fact::ElectionStarted { .. }
@@ -372,7 +396,9 @@ impl Fact {
             | Fact::MigrationStarted { .. }
             | Fact::KeysMigrated { .. }
             | Fact::KeysCopied { .. }
-            | Fact::MigrationFailed { .. } => Topic::Moves,
+            | Fact::MigrationFailed { .. }
+            | Fact::SlotsLeaving { .. }
+            | Fact::SlotsKept { .. } => Topic::Moves,
             Fact::SyncAsked { .. }
             | Fact::FullSyncStarted { .. }
             | Fact::PartialSyncGranted { .. }
@@ -385,6 +411,7 @@ impl Fact {
             | Fact::OrphanSeen { .. }
             | Fact::MigrationRefused { .. } => Topic::Replication,
             Fact::Logged(_) => Topic::Notices,
+            Fact::Reassigned { .. } | Fact::Alert(_) => Topic::Standalone,
         }
     }
 
@@ -404,11 +431,18 @@ impl Fact {
                 | Fact::MigrationRefused { .. }
                 | Fact::PeerIdMismatch { .. }
                 | Fact::GossipBlacklisted { .. }
-        )
+        ) || self.alert().is_some_and(|alert| alert.signal.is_refusal())
     }
 
     /// Whether it only stands in the log.
     pub fn is_logged_only(&self) -> bool {
         matches!(self, Fact::Logged(_))
+            || self.alert().is_some_and(|alert| alert.signal.is_logged_only())
+    }
+
+    /// What a Sentinel has noticed. A small build has none, and drops the code that reads it.
+    #[inline(always)]
+    pub fn alert(&self) -> Option<&Alert> {
+        if IS_WHOLE && let Fact::Alert(alert) = self { Some(alert) } else { None }
     }
 }

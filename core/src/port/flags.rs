@@ -16,6 +16,8 @@ impl Flags {
     pub const MEET: Flags = Flags(128);
     pub const MIGRATE_TO: Flags = Flags(256);
     pub const NOFAILOVER: Flags = Flags(512);
+    /// A replica says that its master has failed; it is nowhere shown.
+    pub const MASTER_FAILED: Flags = Flags(1 << 13);
 
     pub const fn bits(self) -> u16 {
         self.0

@@ -4,6 +4,7 @@
 //! type of input; all that the node does is an effect, and each effect knows which of the facts
 //! noted during the same input brought it about.
 
+pub mod alert;
 pub mod bus;
 pub mod fact;
 pub mod flags;

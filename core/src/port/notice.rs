@@ -23,6 +23,7 @@ pub enum Notice {
     },
     /// A server that belongs to no cluster.
     StartedAlone,
+    StartedSentinel,
     Ready,
     OwnAddress {
         ip: Ipv4Addr,
@@ -49,6 +50,11 @@ pub enum Notice {
     },
     ReconnectsAfterFailure {
         to: Addr,
+    },
+    /// REPLICAOF names the master that the server has.
+    SameMaster,
+    SwapAsked {
+        replid: ReplId,
     },
     ConnectFired,
     ConnectRefused,

@@ -54,6 +54,8 @@ pub enum Part {
     Newline,
     /// Asks to continue `replid` from `offset` on (the next byte wanted), or for everything.
     Psync { want: Option<(ReplId, u64)> },
+    /// PSYNC with the word FAILOVER: the other side is to become the master first.
+    Swap { replid: ReplId, offset: u64 },
     /// A snapshot will follow when the master has made one.
     FullResync { replid: ReplId, offset: u64 },
     /// All keys, as they are after `offset`.
@@ -73,7 +75,7 @@ impl Part {
             Part::Ping => Some("ping"),
             Part::Auth(_) => Some("auth"),
             Part::Port { .. } | Part::Capa | Part::Ack { .. } => Some("replconf"),
-            Part::Psync { .. } => Some("psync"),
+            Part::Psync { .. } | Part::Swap { .. } => Some("psync"),
             _ => None,
         }
     }
@@ -89,7 +91,7 @@ impl Part {
             Part::Capa => "capa",
             Part::Ok => "ok",
             Part::Newline => "newline",
-            Part::Psync { .. } => "psync",
+            Part::Psync { .. } | Part::Swap { .. } => "psync",
             Part::FullResync { .. } => "fullresync",
             Part::Snapshot { .. } => "snapshot",
             Part::Continue { .. } => "continue",
@@ -115,7 +117,9 @@ impl Part {
             }
             Part::Port { port } => digest.word(u64::from(*port)),
             Part::Psync { want: None } => digest.word(0),
-            Part::Psync { want: Some((id, offset)) } | Part::FullResync { replid: id, offset } => {
+            Part::Psync { want: Some((id, offset)) }
+            | Part::Swap { replid: id, offset }
+            | Part::FullResync { replid: id, offset } => {
                 digest.bytes(id.as_bytes());
                 digest.word(*offset);
             }

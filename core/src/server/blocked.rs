@@ -14,9 +14,10 @@ use bytes::Bytes;
 
 use super::Server;
 use super::await_keys::Awaited;
-use super::client::Serving;
+use super::client::{Call, Serving};
 use super::commands::wrong_subcommand;
-use crate::data::{self, Flags, Group, Reply, Waits};
+use super::replication::Replication;
+use crate::data::{self, Flags, Group, IS_WHOLE, Reply, Waits};
 use crate::words::ConnId;
 
 /// A client that waits.
@@ -36,6 +37,12 @@ pub(super) enum Awaits {
         replicas: i64,
         offset: u64,
     },
+    /// The same before this call runs.
+    Confirmation {
+        replicas: usize,
+        offset: u64,
+        call: Call,
+    },
     Keys(Box<Awaited>),
 }
 
@@ -44,6 +51,7 @@ impl Awaits {
     fn command(&self) -> &'static str {
         match self {
             Awaits::Acks { .. } => "wait",
+            Awaits::Confirmation { .. } => "cluster|setslot",
             Awaits::Keys(awaited) => awaited.command(),
         }
     }
@@ -55,6 +63,8 @@ pub(super) struct Blocked {
     list: Vec<Waiting>,
     /// Keys that changed while somebody waits for them.
     ready: VecDeque<Bytes>,
+    /// Whose call the replicas have: it comes again, and runs.
+    confirmed: Vec<ConnId>,
 }
 
 impl Blocked {
@@ -73,9 +83,36 @@ impl Blocked {
 
     pub fn forget(&mut self, conn: ConnId) {
         self.list.retain(|waiting| waiting.conn != conn);
+        self.take_confirmed(conn);
     }
 
-    fn find(&self, conn: ConnId) -> Option<&Waiting> {
+    /// The calls that enough replicas have, with their clients, which wait no longer.
+    pub fn confirmed(&mut self, replication: &Replication) -> Vec<(ConnId, Call)> {
+        let mut confirmed = Vec::new();
+        if !IS_WHOLE {
+            return confirmed;
+        }
+        self.list.retain(|waiting| match &waiting.awaits {
+            Awaits::Confirmation { replicas, offset, call }
+                if replication.acked_by(*offset) >= *replicas =>
+            {
+                confirmed.push((waiting.conn, call.clone()));
+                false
+            }
+            _ => true,
+        });
+        self.confirmed.extend(confirmed.iter().map(|(conn, _)| *conn));
+        confirmed
+    }
+
+    /// Whether the call that a client makes is one that the replicas have.
+    pub fn take_confirmed(&mut self, conn: ConnId) -> bool {
+        let before = self.confirmed.len();
+        self.confirmed.retain(|&other| other != conn);
+        self.confirmed.len() < before
+    }
+
+    pub(super) fn find(&self, conn: ConnId) -> Option<&Waiting> {
         self.list.iter().find(|waiting| waiting.conn == conn)
     }
 
@@ -83,7 +120,7 @@ impl Blocked {
     pub fn for_keys(&self) -> impl Iterator<Item = (ConnId, &Awaited)> {
         self.list.iter().filter_map(|waiting| match &waiting.awaits {
             Awaits::Keys(awaited) => Some((waiting.conn, &**awaited)),
-            Awaits::Acks { .. } => None,
+            Awaits::Acks { .. } | Awaits::Confirmation { .. } => None,
         })
     }
 
@@ -162,6 +199,9 @@ impl Server {
         match &waiting.awaits {
             Awaits::Acks { offset, .. } => {
                 Reply::Integer(self.replication.acked_by(*offset) as i64)
+            }
+            Awaits::Confirmation { .. } => {
+                Reply::error("NOREPLICAS Not enough good replicas to write.")
             }
             Awaits::Keys(_) => Waits::OVER,
         }

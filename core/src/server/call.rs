@@ -18,23 +18,25 @@
 //! The rules 2 and 4 to 7 stand in `refusals`. Only then it runs. What it changed goes to the
 //! replicas when all of it is done, as one transaction if it is more than one command.
 
+pub(super) mod refusals;
+
 use bytes::Bytes;
 
 use super::Server;
 use super::acl::{self, Lack};
 use super::client::{Call, Client};
-use super::commands::pubsub;
 use super::commands::{self, Asked, Command, Run};
+use super::commands::{databases, pubsub};
 use super::connection::Answer;
 use super::debug::keys::ActiveExpire;
 use super::latency::{self, cost};
 use super::memory::{evict, lazy};
 use super::mode::{Mode, NO_CLUSTER};
 use super::process::stats::Stat;
-use super::refusals::{AFTER, BEFORE, Candidate, Rule};
 use super::{script, tracking, transaction};
-use crate::data::{self, Context, Flags, Group, Outcome, Reply, Role, Seen};
+use crate::data::{self, Context, Flags, Group, IS_WHOLE, Outcome, Reply, Role, Seen};
 use crate::words::ConnId;
+use refusals::{AFTER, BEFORE, Candidate, Rule};
 
 /// What the checks say of a call.
 enum Gate {
@@ -275,6 +277,9 @@ impl Server {
             }
             Command::Mode(spec) => {
                 let reply = mode.run(self, spec, conn, args);
+                if self.is_blocked(conn) {
+                    return Answer::Later;
+                }
                 self.stats.ran(spec.name, &reply, Seen::default());
                 Answer::One(reply)
             }
@@ -283,8 +288,9 @@ impl Server {
 
     /// What a call on the keys needs to know.
     pub(super) fn call_context(&mut self) -> Context {
-        let mut context = Context::new(self.now, self.role_in_calls());
-        context.databases = self.config.databases();
+        let context = Context::new(self.now, self.role_in_calls());
+        let mut context = context.with_dialect(self.profile().dialect);
+        context.databases = databases::count(self);
         context.sizes = self.config.sizes;
         context.listened = self.config.key_classes();
         context.uses = self.config.uses();
@@ -360,7 +366,9 @@ impl Server {
     /// A master deletes keys whose time is over, ten times a second.
     pub(super) fn expire_keys(&mut self) {
         const KEYS_PER_TICK: usize = 200;
-        let is_on = self.active_expire == ActiveExpire::On && self.keyspace.expiring_len() > 0;
+        let has_due_fields = IS_WHOLE && self.keyspace.hash_with_due_fields(self.now).is_some();
+        let has_some = self.keyspace.expiring_len() > 0 || has_due_fields;
+        let is_on = self.active_expire == ActiveExpire::On && has_some;
         if is_on && !self.is_replica() && !self.pauses.any() {
             let before = (self.config.latency_least_ms > 0).then(|| self.keyspace.clone());
             let mut context = self.call_context();
@@ -371,7 +379,8 @@ impl Server {
                 latency::watch(self, "expire-cycle", cost::of_elements(elements));
             }
             self.touch_keys(&outcome.touched);
-            self.stats.add(Stat::ExpiredKeys, outcome.propagate.len() as u64);
+            let keys = outcome.propagate.iter().filter(|call| call[0] == "DEL");
+            self.stats.add(Stat::ExpiredKeys, keys.count() as u64);
             self.propagate(outcome.propagate);
         }
     }

@@ -12,7 +12,7 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 
-use bytes::Bytes;
+use bytes::{Bytes, BytesMut};
 
 use super::Server;
 use super::client::{Call, Client, Mute, Serving};
@@ -37,6 +37,8 @@ pub(super) enum Conn {
     FromReplica(Box<Client>),
     /// This server as a client of the one to which its keys migrate.
     ToTarget,
+    /// The same with whole slots, and what came that is no whole reply yet.
+    ToTaker(BytesMut),
 }
 
 /// What a row's function answers to its client.
@@ -83,7 +85,7 @@ impl Server {
     pub(super) fn client_or_replica(&self, conn: ConnId) -> Option<&Client> {
         match self.conns.get(conn) {
             Some(Conn::FromClient(client) | Conn::FromReplica(client)) => Some(client),
-            Some(Conn::ToMaster | Conn::ToTarget) | None => None,
+            Some(Conn::ToMaster | Conn::ToTarget | Conn::ToTaker(_)) | None => None,
         }
     }
 
@@ -102,7 +104,7 @@ impl Server {
                 let Addr { ip, port, .. } = self.replication.source.as_ref()?.addr;
                 Some((format!("{ip}:{port}"), Bytes::new()))
             }
-            Conn::FromReplica(_) | Conn::ToTarget => None,
+            Conn::FromReplica(_) | Conn::ToTarget | Conn::ToTaker(_) => None,
         }
     }
 
@@ -114,7 +116,10 @@ impl Server {
         conn: ConnId,
         (from, host): (Ipv4Addr, Option<IpAddr>),
     ) {
-        let served = self.conns.iter().filter(|(_, conn)| !matches!(conn, Conn::ToTarget));
+        let served = self
+            .conns
+            .iter()
+            .filter(|(_, conn)| !matches!(conn, Conn::ToTarget | Conn::ToTaker(_)));
         if served.count() as u64 + links >= self.config.clients_max {
             self.stats.count(Stat::Rejected);
             let error = b"-ERR max number of clients + cluster connections reached\r\n";
@@ -183,7 +188,12 @@ impl Server {
     /// Brings news to a client, in its protocol, whether or not it wants replies. It leaves before
     /// the node sleeps.
     pub fn send_to_client(&mut self, conn: ConnId, news: &Reply) {
-        self.tell_client(conn, |client| client.say(news));
+        let dialect = self.profile().dialect;
+        if !dialect.shortest_doubles {
+            return self.tell_client(conn, |client| client.say(news));
+        }
+        let news = news.clone().spelled_in(dialect);
+        self.tell_client(conn, |client| client.say(&news));
     }
 
     /// Replies to a client's call, unless it wants no replies.
@@ -241,7 +251,7 @@ impl Server {
         self.outbox.told.push(conn);
     }
 
-    fn hold_client(&mut self, conn: ConnId, how: Serving) {
+    pub(super) fn hold_client(&mut self, conn: ConnId, how: Serving) {
         if let Some(client) = self.client_mut(conn)
             && client.serving != Serving::Closes
         {

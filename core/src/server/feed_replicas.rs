@@ -17,7 +17,7 @@ use super::process::stats::Stat;
 use super::replication::acks::{Acks, GETACK};
 use super::replication::attached::{Phase, Replica, Speech};
 use super::replication::backlog::{self, Backlog};
-use super::replication::{Replication, Selected};
+use super::replication::{Replication, Selected, swap_roles};
 use super::{Server, TICKS_PER_SECOND, acl};
 use crate::data::{self, Reply, Seen};
 use crate::port::fact::{Fact, FullSyncReason};
@@ -60,7 +60,14 @@ impl Server {
             Part::Psync { want } if acl::clients::may_replicate(self, conn, "PSYNC") => {
                 self.serve_sync(conn, want);
             }
-            Part::Capa | Part::Psync { .. } => {
+            Part::Swap { replid, offset }
+                if data::IS_WHOLE
+                    && acl::clients::may_replicate(self, conn, "PSYNC")
+                    && swap_roles::accept_swap(self, conn, replid) =>
+            {
+                self.serve_sync(conn, Some((replid, offset)));
+            }
+            Part::Capa | Part::Psync { .. } | Part::Swap { .. } => {
                 self.out.send(conn, Packet::Replication(Part::Denied));
             }
             Part::Ack { offset } if acl::clients::may_replicate(self, conn, "REPLCONF") => {
@@ -101,7 +108,7 @@ impl Server {
 
     pub(super) fn serve_sync(&mut self, conn: ConnId, want: Option<(ReplId, u64)>) {
         let follows = self.replication.source.is_some();
-        if follows && !self.replication.is_connected() {
+        if follows && !self.replication.is_connected() || self.swap.get().is_some() {
             return self.out.send(conn, Packet::Replication(Part::NoStream));
         }
         match self.judge_sync(want) {

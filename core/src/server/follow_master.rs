@@ -10,17 +10,18 @@
 
 use super::Refused;
 use super::Server;
-use super::commands::{self, Command, Run};
-use super::config::profile::BrokenRule;
+use super::commands::{self, Command, Run, ServerRow};
+use super::config::broken_rule::BrokenRule;
 use super::connection::Conn;
 use super::latency::cost;
+use super::mode::Mode;
 use super::process::stats::Stat;
 use super::replication::acks::is_getack;
 use super::replication::backlog::Backlog;
 use super::replication::source::{Answer, History, MasterClient, Source};
-use super::replication::{LinkPhase, Selected};
+use super::replication::{LinkPhase, Selected, swap_roles};
 use super::tracking;
-use crate::data::{self, Args, Keyspace, Reply, Role, Row, Seen};
+use crate::data::{self, Args, Group, Keyspace, Reply, Role, Row, Seen};
 use crate::port::fact::Fact;
 use crate::port::notice::{Gave, Notice, Told};
 use crate::port::stream::{Credentials, Entry, Part, ReplId};
@@ -43,6 +44,10 @@ impl Server {
         if self.replication.source.is_none() {
             self.log(Notice::OffersHistory);
         }
+        self.turn_to(of, at, history, down_since_s);
+    }
+
+    pub(super) fn turn_to(&mut self, of: NodeId, at: Addr, history: History, down_since_s: u64) {
         self.replication.source = Some(Source {
             of,
             addr: Addr { bus_port: 0, ..at },
@@ -158,13 +163,27 @@ impl Server {
     }
 
     /// The master's answers and its stream.
-    pub(in crate::server) fn on_source_part(&mut self, conn: ConnId, part: Part) {
+    pub(in crate::server) fn on_source_part(
+        &mut self,
+        mode: &mut dyn Mode,
+        conn: ConnId,
+        part: Part,
+    ) {
         let now_s = self.now.seconds();
         let Some(source) = &mut self.replication.source else { return };
         if source.conn != Some(conn) {
             return;
         }
         source.last_io_s = now_s;
+        if self.swap.get().is_some() && source.answer == Answer::Sync {
+            match part {
+                Part::Denied | Part::NoStream => {
+                    return swap_roles::abort_swap(self, "Failover target rejected psync request");
+                }
+                Part::Newline => {}
+                _ => swap_roles::end_swap(self),
+            }
+        }
         match part {
             Part::Pong | Part::Ok => self.go_on_with_handshake(conn),
             Part::Denied => self.on_denied(conn),
@@ -174,7 +193,7 @@ impl Server {
             Part::Continue { replid } => self.resume_stream(replid),
             Part::Commands(entries) => {
                 self.stats.count(Stat::Reads);
-                entries.into_iter().for_each(|entry| self.apply_command(conn, entry));
+                entries.into_iter().for_each(|entry| self.apply_command(mode, conn, entry));
             }
             Part::Newline
             | Part::Auth(_)
@@ -182,6 +201,7 @@ impl Server {
             | Part::Port { .. }
             | Part::Capa
             | Part::Psync { .. }
+            | Part::Swap { .. }
             | Part::Ack { .. } => {}
         }
     }
@@ -209,7 +229,7 @@ impl Server {
     }
 
     /// What this node says to be let in by its master, if it has a password for that.
-    fn credentials(&self) -> Option<Credentials> {
+    pub(super) fn credentials(&self) -> Option<Credentials> {
         let (user, password) = (&self.config.master_user, &self.config.master_auth);
         let user = if user.is_empty() { "default" } else { user };
         let given = || Credentials { user: user.to_owned(), password: password.clone() };
@@ -276,7 +296,11 @@ impl Server {
         let want = source.resumable().then_some((self.replication.replid, next));
         let (of, offset) = (source.of, self.replication.offset());
         self.out.note(Fact::SyncAsked { of, replid: want.map(|(replid, _)| replid), offset });
-        self.out.send(conn, Packet::Replication(Part::Psync { want }));
+        let part = match (self.swap.get(), want) {
+            (Some(_), Some((replid, offset))) => Part::Swap { replid, offset },
+            _ => Part::Psync { want },
+        };
+        self.out.send(conn, Packet::Replication(part));
     }
 
     fn load_snapshot(&mut self, offset: u64, keyspace: Keyspace) {
@@ -325,13 +349,25 @@ impl Server {
         Some(source.of)
     }
 
-    fn apply_command(&mut self, conn: ConnId, entry: Entry) {
+    fn apply_command(&mut self, mode: &mut dyn Mode, conn: ConnId, entry: Entry) {
         let args = &entry.args;
-        let command = commands::find(args, None);
+        let command = commands::find(args, Some(mode));
         let reply = match &command {
             _ if is_getack(args) => {
                 self.acknowledge();
                 Reply::Null
+            }
+            Ok(Command::Mode(_)) | Err(_) => {
+                mode.obey(self, args);
+                Reply::Null
+            }
+            // Without a cluster, what is published comes with the stream.
+            Ok(Command::Server(ServerRow { spec, run: Run::Asks(publish) }))
+                if data::IS_WHOLE && spec.group == Group::PubSub =>
+            {
+                let refusal = publish(self, mode, conn, args).err();
+                self.unit.clear();
+                refusal.unwrap_or(Reply::Null)
             }
             // PING, SELECT, MULTI and EXEC are there only for the sake of the stream.
             Ok(command) if !command.spec().is_write() => Reply::Null,
@@ -345,7 +381,6 @@ impl Server {
                 reply
             }
             Ok(Command::Data(row)) => self.apply_change(row, args),
-            Ok(Command::Mode(_)) | Err(_) => Reply::Null,
         };
         if let Ok(command) = command {
             self.stats.ran(command.spec().name, &reply, Seen::default());

@@ -8,7 +8,7 @@
 //! | `mode` | the questions that it asks of its part in a cluster |
 //! | `connection`, `client`, `address`, `login` | connections, and who is behind them |
 //! | `acl` | users, and what each of them may do |
-//! | `call`, `refusals`, `transaction`, `watch` | the way of a call, and of several together |
+//! | `call`, `transaction`, `watch` | the way of a call, and of several together |
 //! | `pause`, `blocked`, `wait`, `await_keys` | calls that wait |
 //! | `commands` | the table of commands, and those that need few words |
 //! | `client_list`, `monitor`, `slow_log` | clients that look at clients |
@@ -18,6 +18,7 @@
 //! | `follow_master` | a replica: it copies its master |
 //! | `feed_replicas`, `snapshot`, `replication` | a master: replicas, stream of writes, backlog |
 //! | `move_keys`, `migrate` | MIGRATE: keys that leave for another server |
+//! | `whole_slots` | keys that leave with their slots |
 //! | `persistence` | what survives |
 //! | `config`, `process`, `info` | settings, and what it says of itself |
 //! | `latency` | how long calls take, and what held the process up |
@@ -50,7 +51,6 @@ mod pause;
 mod persistence;
 mod process;
 mod pubsub;
-mod refusals;
 mod replication;
 mod script;
 mod slow_log;
@@ -61,8 +61,9 @@ mod tracking;
 mod transaction;
 mod wait;
 mod watch;
+mod whole_slots;
 
-use crate::data::{Keyspace, Role, Weighs};
+use crate::data::{IS_WHOLE, IfWhole, Keyspace, Role, Weighs};
 use crate::port::fact::Fact;
 use crate::port::notice::{LoadedFrom, Notice};
 use crate::port::{Effect, Effects, Input, Packet};
@@ -70,16 +71,23 @@ use crate::words::{Addr, ByConn, ConnId, Dice, NodeId, Span, Time};
 
 pub use address::ip_text;
 pub use client::{Asking, Client, Reads};
+pub use commands::additions::{Additions, is_meant};
+pub use commands::client::read_timeout;
 pub use commands::help::lines as help_lines;
 pub use commands::pubsub::is_about_shard_channels;
 pub use commands::{Asked, specs, wrong_subcommand};
-pub use config::profile::{BrokenRule, Profile};
+pub use config::broken_rule::BrokenRule;
+pub use config::profile::Profile;
+pub use config::version::{UnknownVersion, Version};
 pub use config::{Config, Endpoint, Switch};
+pub use info::info_text;
 pub use mode::{Mode, NO_CLUSTER, Reach};
 pub use pause::{Kind as Held, Purpose};
 pub use persistence::{End, Found, Fsync};
 pub use process::process_id;
 pub use replication::{LinkPhase, Replication};
+pub use wait::Confirmed;
+pub use whole_slots::Heard;
 
 use acl::Acl;
 use blocked::Blocked;
@@ -94,6 +102,7 @@ use persistence::Disk;
 use process::Process;
 use process::stats::{Stat, Stats};
 use pubsub::PubSub;
+use replication::{own_role, swap_roles};
 use script::Scripts;
 use slow_log::SlowLog;
 use tracking::Tracking;
@@ -159,6 +168,7 @@ pub struct Server {
     /// For whom the process does nothing but wait, and for how long at most.
     waits_for: Option<(ConnId, Span)>,
     replication: Replication,
+    swap: IfWhole<swap_roles::Swap>,
     /// What the call that runs has to tell the replicas.
     unit: Vec<Call>,
     keyspace: Keyspace,
@@ -207,6 +217,7 @@ impl Server {
             migrations: Migrations::default(),
             waits_for: None,
             replication,
+            swap: IfWhole::NONE,
             unit: Vec::new(),
             disk: Disk::new(&found, now.seconds()),
             keyspace: found.keyspace,
@@ -235,7 +246,8 @@ impl Server {
             Input::LinkUp { conn } => match self.conns.get(conn) {
                 Some(Conn::ToMaster) => self.on_source_link_up(conn),
                 Some(Conn::ToTarget) => self.send_keys(mode, conn),
-                Some(Conn::FromClient(_) | Conn::FromReplica(_)) | None => {}
+                Some(Conn::ToTaker(_)) if IS_WHOLE => mode.hear_taker(self, conn, Heard::LinkUp),
+                Some(Conn::FromClient(_) | Conn::FromReplica(_) | Conn::ToTaker(_)) | None => {}
             },
             Input::LinkRefused { conn } => self.on_link_end(mode, conn, Refused::Yes),
             Input::LinkClosed { conn } => self.on_link_end(mode, conn, Refused::No),
@@ -257,6 +269,9 @@ impl Server {
             self.log(Notice::Loaded { keys, from });
         }
         self.log(Notice::Ready);
+        if IS_WHOLE {
+            own_role::resume_role(self);
+        }
     }
 
     /// What it does ten times a second.
@@ -286,6 +301,7 @@ impl Server {
             return self.flush_clients();
         }
         evict::follow_limit(self);
+        swap_roles::advance_swap(self);
         self.settle_waits();
         self.serve_ready_keys();
         self.serve_woken_clients(mode);
@@ -302,6 +318,7 @@ impl Server {
     fn on_link_end(&mut self, mode: &mut dyn Mode, conn: ConnId, refused: Refused) {
         match self.conns.get(conn) {
             Some(Conn::ToTarget) => self.on_target_lost(mode, conn, refused),
+            Some(Conn::ToTaker(_)) if IS_WHOLE => self.on_taker_lost(mode, conn),
             Some(_) => self.end_link(conn, refused),
             None => {}
         }
@@ -321,7 +338,7 @@ impl Server {
                 self.on_replica_closed(conn);
                 self.forget_client(conn);
             }
-            Some(Conn::ToTarget) | None => {}
+            Some(Conn::ToTarget | Conn::ToTaker(_)) | None => {}
         }
     }
 
@@ -330,8 +347,13 @@ impl Server {
             (Packet::Client(bytes), Some(Conn::ToTarget)) => {
                 self.on_target_bytes(mode, conn, &bytes);
             }
+            (Packet::Client(bytes), Some(Conn::ToTaker(_))) if IS_WHOLE => {
+                self.on_taker_bytes(mode, conn, &bytes);
+            }
             (Packet::Client(bytes), Some(_)) => self.on_client_bytes(mode, conn, &bytes),
-            (Packet::Replication(part), Some(Conn::ToMaster)) => self.on_source_part(conn, part),
+            (Packet::Replication(part), Some(Conn::ToMaster)) => {
+                self.on_source_part(mode, conn, part);
+            }
             (Packet::Replication(part), Some(_)) => self.on_replica_part(conn, part),
             (Packet::Bus(_), _) | (_, None) => {}
         }
@@ -405,8 +427,9 @@ impl Server {
         &self.config_file
     }
 
+    /// The rules that it follows. A small build has those of Redis 7.0 only.
     pub fn profile(&self) -> &Profile {
-        &self.profile
+        if IS_WHOLE { &self.profile } else { &Profile::REDIS_7_0 }
     }
 
     /// The name of this run of its process.

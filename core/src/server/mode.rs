@@ -7,7 +7,9 @@ use bytes::Bytes;
 
 use super::Server;
 use super::commands::Asked;
-use crate::data::{Reply, Spec};
+use super::commands::additions::Additions;
+use super::whole_slots::Heard;
+use crate::data::{Reply, Spec, unknown_command};
 use crate::port::bus::Publication;
 use crate::words::ConnId;
 
@@ -43,10 +45,23 @@ pub trait Mode {
         key: &Bytes,
     ) -> Option<Reply>;
 
-    /// The subcommands of CLUSTER.
+    /// The commands that this version has, and others lack.
+    fn additions(&self) -> Additions;
+
+    /// Whether the tables of the server count for the command of this name.
+    fn keeps(&self, _command: &[u8]) -> bool {
+        true
+    }
+
+    /// The command that a call names, where these tables do not count; the error is the reply.
+    fn find(&self, args: &[Bytes]) -> Result<&'static Spec, Reply> {
+        Err(unknown_command(args))
+    }
+
+    /// Its own commands, such as the subcommands of CLUSTER.
     fn commands(&self) -> Vec<&'static Spec>;
 
-    /// Runs one of them.
+    /// Runs one of them. If the client has to wait, the reply is nobody's.
     fn run(
         &mut self,
         server: &mut Server,
@@ -54,6 +69,12 @@ pub trait Mode {
         client: ConnId,
         args: &[Bytes],
     ) -> Reply;
+
+    /// The stream of this server's master has a command that is none of data.
+    fn obey(&mut self, server: &mut Server, args: &[Bytes]);
+
+    /// A node that takes slots of this one has said something.
+    fn hear_taker(&mut self, server: &mut Server, conn: ConnId, heard: Heard);
 
     /// What DEBUG does to the bus; `None` if these words mean nothing there.
     fn debug(&mut self, server: &mut Server, client: ConnId, args: &[Bytes]) -> Option<Reply>;

@@ -21,7 +21,7 @@ impl Server {
         is_here
     }
 
-    fn dump(&mut self, key: &Bytes) -> Option<Bytes> {
+    pub(super) fn dump(&mut self, key: &Bytes) -> Option<Bytes> {
         let mut context = Context::new(self.now, Role::Master);
         let call = [Bytes::from_static(b"DUMP"), key.clone()];
         let outcome = data::execute(&mut self.keyspace, &mut context, &call);

@@ -34,9 +34,11 @@ pub enum Purpose {
     Failover,
     /// A SHUTDOWN that waits for replicas.
     Shutdown,
+    /// Slots that another node takes.
+    Slots,
 }
 
-const PURPOSES: usize = 3;
+const PURPOSES: usize = 4;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Pause {

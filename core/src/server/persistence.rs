@@ -158,16 +158,23 @@ impl Server {
         self.touch_all_keys(&before);
     }
 
-    /// The keys of slots go away. Nobody is told of it: no replica, no client that watches such a
-    /// key, no file.
+    /// The keys of slots go away. In Redis 7.0 nobody is told of it: no replica, no client that
+    /// watches such a key, no file.
     pub fn drop_slots(&mut self, slots: &[Slot]) {
         if slots.is_empty() {
             return;
         }
-        self.leave_in_file();
-        let dropped = slots.iter().map(|&slot| self.keyspace.remove_slot(slot).len() as u64);
-        let count = dropped.sum();
-        self.out.note(Fact::KeysDropped { count });
+        if !self.profile().lost_keys_are_told {
+            self.leave_in_file();
+        }
+        let dropped: Vec<Bytes> =
+            slots.iter().flat_map(|&slot| self.keyspace.remove_slot(slot)).collect();
+        self.out.note(Fact::KeysDropped { count: dropped.len() as u64 });
+        if self.profile().lost_keys_are_told {
+            self.touch_keys(&dropped);
+            let delete = |key: Bytes| [Bytes::from_static(b"DEL"), key].into();
+            self.propagate(dropped.into_iter().map(delete).collect());
+        }
     }
 
     /// Calls that changed keys go into the append-only file.

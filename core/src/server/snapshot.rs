@@ -41,7 +41,7 @@ impl Server {
     /// What a snapshot says of this server (`rdb.c: rdbSaveInfoAuxFields`).
     fn snapshot_aux(&self) -> Vec<Aux> {
         vec![
-            ("redis-ver", "7.0.15".to_owned()),
+            ("redis-ver", self.profile().speech.redis_version.to_owned()),
             ("redis-bits", "64".to_owned()),
             ("ctime", self.now.seconds().to_string()),
             ("used-mem", "1048576".to_owned()),

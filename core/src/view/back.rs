@@ -225,6 +225,17 @@ impl Back<'_> {
         })
     }
 
+    /// What made the clock of the owner jump: a step, or a pause of its process.
+    pub fn lost_time(&self) -> Option<usize> {
+        self.last(|event| match &event.kind {
+            EventKind::Life(Life::Paused) => event.id.owner == self.owner,
+            EventKind::Step(step) => {
+                matches!(**step, Step::Clock { node, .. } if self.is_at(self.owner, node))
+            }
+            _ => false,
+        })
+    }
+
     /// When a process started.
     pub fn start_of_process(&self, node: ActorId) -> Option<usize> {
         let is_start = |kind: &EventKind| matches!(kind, EventKind::Life(Life::Started));

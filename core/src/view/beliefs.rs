@@ -54,13 +54,15 @@ pub(super) fn of_node(world: &World, by: u16, server: &Server, ports: &Ports) ->
         .map(|belief| {
             let opinion = opinion(by, &belief, clock_ms, ports);
             let slots = belief.slots.ranges();
-            let own = world.servers().find(|(_, _, other)| other.node.id() == belief.id);
+            let own = world.servers().find(|(_, _, other)| other.node.known_as() == belief.id);
             let running = own.filter(|(_, _, own)| own.is_running());
             let is_outdated = running.is_some_and(|(_, _, own)| {
-                let role = own_role(own, ports);
+                let role = ports.role(own.node.role());
                 role != opinion.role
                     || own.node.own_slots().ranges() != slots
-                    || role == RoleOnStage::Master && own.node.config_epoch() != belief.config_epoch
+                    || role == RoleOnStage::Master
+                        && !own.node.is_alone()
+                        && own.node.config_epoch() != belief.config_epoch
             });
             // A node that has not been met yet has no address of its own.
             let port = if belief.id == server.node.id() { by } else { belief.addr.port };
@@ -69,11 +71,4 @@ pub(super) fn of_node(world: &World, by: u16, server: &Server, ports: &Ports) ->
         .collect();
     sort_by_key(&mut row, |belief| belief.port);
     row
-}
-
-pub(super) fn own_role(server: &Server, ports: &Ports) -> RoleOnStage {
-    match server.node.is_master() {
-        true => RoleOnStage::Master,
-        false => RoleOnStage::Replica { of: server.node.master().and_then(|id| ports.get(id)) },
-    }
 }

@@ -79,6 +79,9 @@ fn of_hazard(hazard: &Hazard, names: &Names) -> Sentence {
         Hazard::StaleRead { by, key, .. } => {
             Sentence::new("stale-read").with("node", by.port()).with("key", key)
         }
+        Hazard::StaleReplica { by, key } => {
+            Sentence::new("stale-replica").with("node", by.port()).with("key", key)
+        }
         Hazard::LockHeldTwice { key, first, second } => Sentence::new("lock-held-twice")
             .with("key", key)
             .with("node", first)

@@ -6,9 +6,11 @@
 //! there is no rule, the event's own cause is. Messages themselves are left out of the chain,
 //! unless one that was never answered is the reason.
 
+mod alerts;
+
 use super::back::{Back, Reason, fact_of};
 use super::names::Names;
-use crate::data::Reply;
+use crate::data::{IS_WHOLE, Reply};
 use crate::node::{
     ElectionImpossible, Fact, Health, ReplicaReason, StateHeld, StateReason, Topic, UpdateIgnored,
     VoteIgnored, VoteRefused,
@@ -70,12 +72,12 @@ pub fn why_belief(
     (by, of): (ActorId, ActorId),
     until: usize,
 ) -> Option<usize> {
-    let last = |changed_mind: fn(&Fact) -> Option<&NodeId>| {
+    let last = |changed_mind: fn(&Fact) -> Option<NodeId>| {
         let mut past = (trace.start()..until.min(trace.len())).rev();
         past.find(|&at| {
             let event = trace.get(at).filter(|event| event.id.owner == by);
             let peer = event.and_then(fact_of).and_then(changed_mind);
-            peer.is_some_and(|&peer| names.actor_of(peer) == Some(of))
+            peer.is_some_and(|peer| names.actor_of(peer) == Some(of))
         })
     };
     let trusts = |at: usize| {
@@ -86,23 +88,24 @@ pub fn why_belief(
 }
 
 /// Whose health a node has changed its mind about.
-fn doubted(fact: &Fact) -> Option<&NodeId> {
+fn doubted(fact: &Fact) -> Option<NodeId> {
     match fact {
         Fact::PfailSet { peer, .. }
         | Fact::PfailCleared { peer }
         | Fact::FailSet { peer, .. }
         | Fact::FailHeard { peer, .. }
-        | Fact::FailCleared { peer, .. } => Some(peer),
+        | Fact::FailCleared { peer, .. } => Some(*peer),
         _ => None,
     }
 }
 
 /// Whom a node has changed its mind about.
-fn thought_of(fact: &Fact) -> Option<&NodeId> {
+fn thought_of(fact: &Fact) -> Option<NodeId> {
     match fact {
         Fact::PeerRoleChanged { peer, .. }
         | Fact::PeerLearned { peer, .. }
-        | Fact::SlotsMoved { to: peer, .. } => Some(peer),
+        | Fact::SlotsMoved { to: peer, .. } => Some(*peer),
+        Fact::Alert(_) => alerts::thought_of(fact),
         _ => doubted(fact),
     }
 }
@@ -124,7 +127,7 @@ fn is_change(event: &Event) -> bool {
             | Fact::MigrationRefused { .. } => true,
             // Only a vote that could have been given.
             Fact::VoteRefused { why, .. } => why != VoteRefused::NoSlots,
-            _ => false,
+            _ => IS_WHOLE && alerts::is_change(fact),
         },
         _ => false,
     }
@@ -159,6 +162,8 @@ fn reason_of(trace: &Trace, names: &Names, position: usize, event: &Event) -> Re
 /// The rule for each other kind of fact; without one, the event's own cause counts.
 fn of_fact(back: &Back, fact: &Fact) -> Reason {
     match fact {
+        Fact::Alert(alert) if IS_WHOLE => alerts::reason(back, alert),
+        Fact::Reassigned { .. } if IS_WHOLE => alerts::open_swap(back).into(),
         Fact::BecameReplica { of, why: ReplicaReason::Migration } => {
             back.own(|fact| matches!(fact, Fact::OrphanSeen { master } if master == of)).into()
         }
@@ -207,7 +212,7 @@ fn of_election(back: &Back, fact: &Fact) -> Reason {
         Fact::ElectionWon { epoch, .. } => back.election(*epoch),
         Fact::ElectionExpired { epoch, .. } => back.failed_election(*epoch),
         Fact::ElectionStarted { .. } => back.command().or_else(scheduled).into(),
-        Fact::RankRaised { .. } => scheduled().into(),
+        Fact::RankRaised { .. } | Fact::ElectionMoved { .. } => scheduled().into(),
         Fact::ElectionScheduled { master, .. } => {
             back.command().or_else(|| back.failure_of(*master)).into()
         }
@@ -291,7 +296,7 @@ fn why_refused(back: &Back, why: VoteRefused) -> Option<usize> {
             back.own(|fact| matches!(fact, Fact::SlotsMoved { epoch, .. } if *epoch == owner))
         }
         VoteRefused::NoSlots => back.own(|fact| matches!(fact, Fact::BecameReplica { .. })),
-        VoteRefused::IsMaster | VoteRefused::UnknownMaster => None,
+        VoteRefused::JustStarted | VoteRefused::IsMaster | VoteRefused::UnknownMaster => None,
     }
 }
 
@@ -326,7 +331,7 @@ fn refusal(back: &Back, node: ActorId, text: &str) -> Option<usize> {
                 Fact::KeysMigrated { .. } | Fact::SlotMigrating { .. } | Fact::SlotImporting { .. }
             )
         }),
-        "READONLY" => demoted(),
+        "READONLY" => demoted().or_else(|| last(alerts::is_new_role)),
         _ => None,
     }
 }
@@ -342,7 +347,9 @@ fn of_hazard(back: &Back, hazard: &Hazard) -> Option<usize> {
             }
         },
         Hazard::TwoMasters { owner, .. } => back.promotion_of(*owner),
-        Hazard::StaleRead { .. } | Hazard::LockHeldTwice { .. } => None,
+        Hazard::StaleRead { .. } | Hazard::StaleReplica { .. } | Hazard::LockHeldTwice { .. } => {
+            None
+        }
     }
 }
 

@@ -90,16 +90,20 @@ fn flight(trace: &Trace, names: &Names, origin: Time, event: &Event) -> Option<F
     Some(Flight {
         from: names.actor(from).to_owned(),
         to: names.actor(to).to_owned(),
-        what: kind_of(what, names, from),
+        what: kind_of(what, names, from, sent),
         left: left.since(origin),
         arrived: arrived.map(|at| at.since(origin)),
     })
 }
 
-/// What a message is called; of those between clients and nodes, who speaks decides.
-fn kind_of(what: &What, names: &Names, from: ActorId) -> String {
+/// What a message is called; of those between clients and nodes, who speaks decides. A node is a
+/// client on a connection that it has opened.
+fn kind_of(what: &What, names: &Names, from: ActorId, sent: Option<&Event>) -> String {
+    let is_caller = sent.is_some_and(
+        |sent| matches!(sent.kind, EventKind::Sent { conn, .. } if !conn.is_accepted()),
+    );
     match what {
-        What::Client { .. } if names.is_node(from) => "reply".to_owned(),
+        What::Client { .. } if names.is_node(from) && !is_caller => "reply".to_owned(),
         What::Client { .. } => "command".to_owned(),
         other => named(other),
     }

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::names::Names;
 use super::timeline::{Told, is_news, tell};
-use crate::node::Topic;
+use crate::node::{Signal, Topic};
 use crate::words::Time;
 use crate::world::event::{Event, EventKind};
 use crate::world::trace::Trace;
@@ -50,8 +50,26 @@ impl EventKinds {
                 Topic::Elections | Topic::Handover => EventKinds::Votes,
                 Topic::Owners | Topic::Moves => EventKinds::Slots,
                 Topic::Replication | Topic::Notices => EventKinds::Replication,
+                Topic::Standalone => match fact.alert() {
+                    Some(alert) => EventKinds::of_signal(alert.signal),
+                    None => EventKinds::Replication,
+                },
             },
             _ => EventKinds::Links,
+        }
+    }
+
+    fn of_signal(signal: Signal) -> EventKinds {
+        use Signal::*;
+        match signal {
+            Monitor | Removed | Set | Reset | Replica | Fellow | FellowMoved | FellowReplaced => {
+                EventKinds::Links
+            }
+            Sdown | SdownOver | Odown | OdownOver | Tilt | TiltOver | Reboot => {
+                EventKinds::Failures
+            }
+            Forced | NewEpoch | Delayed | Try | Vote | Elected | NotElected => EventKinds::Votes,
+            _ => EventKinds::Replication,
         }
     }
 }

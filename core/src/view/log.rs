@@ -6,8 +6,10 @@
 //! at the level debug, has no line.
 //!
 //! The rule (Redis 7.0, `server.c: serverLogRaw`): `PID:ROLE DAY MONTH YEAR TIME LEVEL TEXT`. The
-//! role is C before the server is set up, then M or S; the level is `-` (verbose), `*` (notice) or
-//! `#` (warning). How we differ: the process id is made up, and another one after each start; the
+//! role is C before the server is set up, then M or S, and always X for a Sentinel; the level is
+//! `-` (verbose), `*` (notice) or `#` (warning).
+//!
+//! How we differ: the process id is made up, and another one after each start; the
 //! time is the world's, whatever the node's own clock says; ports of the other side of a
 //! connection are made up.
 
@@ -39,7 +41,8 @@ pub fn log_of(world: &World, trace: &Trace, owner: ActorId, port: u16) -> Vec<St
     let later = own().filter(|event| matches!(event.kind, EventKind::Life(Life::Started)));
     let now = server.map_or(0, |server| server.incarnation);
     let starts = (now + 1).saturating_sub(later.count() as u32);
-    let mut writer = Writer { world, port, starts, role, peers, lines };
+    let is_sentinel = server.is_some_and(|server| server.node.is_sentinel());
+    let mut writer = Writer { world, port, starts, role, is_sentinel, peers, lines };
     own().for_each(|event| writer.take(event));
     writer.lines
 }
@@ -75,6 +78,7 @@ struct Writer<'a> {
     port: u16,
     starts: u32,
     role: char,
+    is_sentinel: bool,
     /// To whom its bus connections go.
     peers: Few<ConnId, ActorId>,
     lines: Vec<String>,
@@ -150,7 +154,7 @@ impl Writer<'_> {
     }
 
     fn write(&mut self, at: Time, lines: Vec<Line>) {
-        let (pid, role) = (self.pid(), self.role);
+        let (pid, role) = (self.pid(), if self.is_sentinel { 'X' } else { self.role });
         let millis = (self.world.epoch().micros() + at.micros()) / 1_000;
         self.lines.extend(lines.into_iter().map(|(level, text)| {
             format!("{pid}:{role} {} {} {text}", date_text(millis), level.mark())
@@ -164,10 +168,21 @@ fn from(conn: ConnId) -> String {
     format!("127.0.0.1:{}", FIRST + conn.0 % 28_000)
 }
 
+const MONTHS: [&str; 12] =
+    ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+
+/// `Thu Nov 26 20:50:18 2026` of a unix time in milliseconds.
+pub(super) fn calendar_text(millis: u64) -> String {
+    const DAYS: [&str; 7] = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"];
+    let (days, seconds) = (millis / 86_400_000, millis / 1_000 % 86_400);
+    let (year, month, day) = civil(days);
+    let (weekday, month) = (DAYS[(days % 7) as usize], MONTHS[month as usize - 1]);
+    let time = format!("{:02}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60);
+    format!("{weekday} {month} {day:2} {time} {year}")
+}
+
 /// `26 Nov 2026 20:50:18.188` of a unix time in milliseconds.
 fn date_text(millis: u64) -> String {
-    const MONTHS: [&str; 12] =
-        ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
     let (days, of_day) = (millis / 86_400_000, millis % 86_400_000);
     let (year, month, day) = civil(days);
     let (seconds, millis) = (of_day / 1_000, of_day % 1_000);

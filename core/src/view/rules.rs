@@ -40,9 +40,20 @@ pub const RESET: &str = "clusterReset";
 pub const SYNC: &str = "replication.c: syncWithMaster";
 pub const RESYNC: &str = "replication.c: masterTryPartialResync";
 pub const REPLICATION_CRON: &str = "replication.c: replicationCron";
+pub const OWN_ROLE: &str = "replication.c: replicaofCommand, failoverCommand";
+pub const SENTINEL_COMMAND: &str = "sentinel.c: sentinelCommand";
+pub const SENTINEL_HELLO: &str = "sentinel.c: sentinelProcessHelloMessage";
+pub const SENTINEL_INFO: &str = "sentinel.c: sentinelRefreshInstanceInfo";
+pub const SDOWN: &str = "sentinel.c: sentinelCheckSubjectivelyDown";
+pub const ODOWN: &str = "sentinel.c: sentinelCheckObjectivelyDown";
+pub const TILT: &str = "sentinel.c: sentinelCheckTiltCondition";
+pub const SENTINEL_ATTEMPT: &str = "sentinel.c: sentinelStartFailoverIfNeeded";
+pub const SENTINEL_VOTE: &str = "sentinel.c: sentinelVoteLeader";
+pub const SENTINEL_CHOICE: &str = "sentinel.c: sentinelSelectSlave";
+pub const SENTINEL_FAILOVER: &str = "sentinel.c: sentinelFailoverStateMachine";
 
 /// All names that [`rule_of`] gives.
-pub const RULES: [&str; 33] = [
+pub const RULES: [&str; 44] = [
     COMMAND,
     CRON,
     ELECTION,
@@ -76,6 +87,17 @@ pub const RULES: [&str; 33] = [
     SYNC,
     RESYNC,
     REPLICATION_CRON,
+    OWN_ROLE,
+    SENTINEL_COMMAND,
+    SENTINEL_HELLO,
+    SENTINEL_INFO,
+    SDOWN,
+    ODOWN,
+    TILT,
+    SENTINEL_ATTEMPT,
+    SENTINEL_VOTE,
+    SENTINEL_CHOICE,
+    SENTINEL_FAILOVER,
 ];
 
 /// The function of Redis that decides an event, as FIDELITY.md names it.

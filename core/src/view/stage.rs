@@ -76,6 +76,7 @@ pub enum RoleOnStage {
     Replica {
         of: Option<u16>,
     },
+    Sentinel,
 }
 
 /// What one node thinks of another.
@@ -115,10 +116,7 @@ pub fn stage(world: &World) -> Stage {
         seen_by: None,
         elapsed: world.elapsed(),
         node_timeout_ms: world.setup().config.node_timeout_ms,
-        ring: match world.setup().config.cluster_enabled {
-            Switch::Yes => ring(&nodes),
-            Switch::No => Vec::new(),
-        },
+        ring: ring(world, &nodes),
         faults: faults(world),
         nodes,
     }
@@ -150,7 +148,7 @@ pub fn stage_seen_by(world: &World, port: Port) -> Option<Stage> {
         seen_by: Some(port.number()),
         elapsed: world.elapsed(),
         node_timeout_ms: world.setup().config.node_timeout_ms,
-        ring: ring(&nodes),
+        ring: ring(world, &nodes),
         faults: faults(world),
         nodes,
     })
@@ -177,7 +175,12 @@ pub(super) struct Ports(Vec<(NodeId, u16)>);
 
 impl Ports {
     pub(super) fn of(world: &World) -> Ports {
-        Ports(world.servers().map(|(_, port, server)| (server.node.id(), port.number())).collect())
+        Ports(
+            world
+                .servers()
+                .map(|(_, port, server)| (server.node.known_as(), port.number()))
+                .collect(),
+        )
     }
 
     pub(super) fn get(&self, id: NodeId) -> Option<u16> {
@@ -187,6 +190,7 @@ impl Ports {
     pub(super) fn role(&self, role: Role) -> RoleOnStage {
         match role {
             Role::Master => RoleOnStage::Master,
+            Role::Sentinel => RoleOnStage::Sentinel,
             Role::Replica { of } => RoleOnStage::Replica { of: of.and_then(|id| self.get(id)) },
         }
     }
@@ -194,7 +198,7 @@ impl Ports {
 
 fn on_stage(world: &World, port: u16, server: &Server, ports: &Ports) -> NodeOnStage {
     let node = &server.node;
-    let role = beliefs::own_role(server, ports);
+    let role = ports.role(node.role());
     NodeOnStage {
         port,
         truth: truth(server),
@@ -205,7 +209,7 @@ fn on_stage(world: &World, port: u16, server: &Server, ports: &Ports) -> NodeOnS
         offset: node.replication().offset(),
         keys: node.keyspace().len() as u64,
         slots: node.own_slots().ranges(),
-        opinions: opinions_of(world, node.id(), ports),
+        opinions: opinions_of(world, node.known_as(), ports),
     }
 }
 
@@ -219,7 +223,7 @@ pub(super) fn truth(server: &Server) -> Truth {
 
 fn opinions_of(world: &World, id: NodeId, ports: &Ports) -> Vec<OpinionOnStage> {
     let others = world.servers().filter(|(_, _, server)| {
-        server.node.id() != id && !matches!(server.process, Process::Ended)
+        server.node.known_as() != id && !matches!(server.process, Process::Ended)
     });
     let mut opinions: Vec<OpinionOnStage> = others
         .filter_map(|(_, port, server)| {
@@ -249,8 +253,11 @@ pub(super) fn opinion(
 
 /// Each slot with the node that claims it at the greatest epoch, as runs; slots that nobody claims
 /// are runs without an owner.
-fn ring(nodes: &[NodeOnStage]) -> Vec<Arc> {
+fn ring(world: &World, nodes: &[NodeOnStage]) -> Vec<Arc> {
     use crate::words::{SLOT_COUNT, Slot};
+    if world.setup().config.cluster_enabled == Switch::No {
+        return Vec::new();
+    }
     let mut owners: Vec<Option<(u64, u16)>> = vec![None; usize::from(SLOT_COUNT)];
     for node in nodes {
         for range in &node.slots {

@@ -12,10 +12,11 @@ use super::events;
 use super::names::Names;
 use super::sentence::Sentence;
 use crate::data::Flags;
-use crate::node::{self, Fact};
+use crate::node::{self, Fact, Reassignment, Signal};
 use crate::words::{EventId, Span, Time};
 use crate::world::client::ClientNote;
 use crate::world::event::{Event, EventKind, Life};
+use crate::world::hazard::Hazard;
 use crate::world::step::Step;
 use crate::world::trace::Trace;
 
@@ -59,15 +60,40 @@ pub enum Moment {
     Refused,
     Won,
     Lost,
+    TwoMasters,
+    Stale,
+    LockedTwice,
+    Sdown,
+    Odown,
 }
 
 impl Moment {
+    pub const ALL: [Moment; 16] = [
+        Moment::Step,
+        Moment::Pfail,
+        Moment::Fail,
+        Moment::Down,
+        Moment::Up,
+        Moment::Scheduled,
+        Moment::Handover,
+        Moment::Election,
+        Moment::Refused,
+        Moment::Won,
+        Moment::Lost,
+        Moment::TwoMasters,
+        Moment::Stale,
+        Moment::LockedTwice,
+        Moment::Sdown,
+        Moment::Odown,
+    ];
+
     /// The letter by which it is marked.
     pub const fn letter(self) -> &'static str {
         match self {
             Moment::Step => "K",
-            Moment::Pfail => "?",
+            Moment::Pfail | Moment::Sdown => "?",
             Moment::Fail => "F",
+            Moment::Odown => "O",
             Moment::Down => "D",
             Moment::Up => "U",
             Moment::Scheduled => "W",
@@ -76,6 +102,9 @@ impl Moment {
             Moment::Refused => "R",
             Moment::Won => "M",
             Moment::Lost => "L",
+            Moment::TwoMasters => "2",
+            Moment::Stale => "S",
+            Moment::LockedTwice => "T",
         }
     }
 
@@ -88,7 +117,12 @@ impl Moment {
     fn of(event: &Event) -> Option<Moment> {
         match &event.kind {
             EventKind::Step(step) => is_fault(step).then_some(Moment::Step),
-            EventKind::Hazard(_) => Some(Moment::Lost),
+            EventKind::Hazard(hazard) => Some(match **hazard {
+                Hazard::WriteLost { .. } => Moment::Lost,
+                Hazard::TwoMasters { .. } => Moment::TwoMasters,
+                Hazard::StaleRead { .. } | Hazard::StaleReplica { .. } => Moment::Stale,
+                Hazard::LockHeldTwice { .. } => Moment::LockedTwice,
+            }),
             EventKind::Fact(fact) => Moment::of_fact(fact),
             _ => None,
         }
@@ -105,8 +139,16 @@ impl Moment {
             Fact::HandoverBegun { .. } => Some(Moment::Handover),
             Fact::ElectionStarted { .. } => Some(Moment::Election),
             Fact::VoteRefused { .. } | Fact::ElectionExpired { .. } => Some(Moment::Refused),
-            Fact::BecameMaster { .. } => Some(Moment::Won),
-            _ => None,
+            Fact::BecameMaster { .. } | Fact::Reassigned { how: Reassignment::Leads, .. } => {
+                Some(Moment::Won)
+            }
+            _ => match fact.alert()?.signal {
+                Signal::Sdown => Some(Moment::Sdown),
+                Signal::Odown => Some(Moment::Odown),
+                Signal::Try => Some(Moment::Election),
+                Signal::NotElected => Some(Moment::Refused),
+                _ => None,
+            },
         }
     }
 }
@@ -128,15 +170,16 @@ pub fn is_news(event: &Event) -> bool {
         EventKind::Step(step) => !matches!(**step, Step::Run(_) | Step::RunUntil { .. }),
         EventKind::Refused(_) | EventKind::Hazard(_) => true,
         EventKind::Life(life) => !matches!(life, Life::Started),
-        EventKind::Fact(fact) => !matches!(
-            **fact,
-            Fact::ConfigEpochLearned { .. }
-                | Fact::LinkRestored { .. }
-                | Fact::EpochRaised { .. }
-                | Fact::ReportDropped { .. }
-                | Fact::SyncAsked { .. }
-                | Fact::Logged(_)
-        ),
+        EventKind::Fact(fact) => {
+            !matches!(
+                **fact,
+                Fact::ConfigEpochLearned { .. }
+                    | Fact::LinkRestored { .. }
+                    | Fact::EpochRaised { .. }
+                    | Fact::ReportDropped { .. }
+                    | Fact::SyncAsked { .. }
+            ) && !fact.is_logged_only()
+        }
         EventKind::Client(note) => matches!(
             **note,
             ClientNote::Asked { .. }
@@ -156,11 +199,11 @@ pub struct Moments {
     found: Vec<(usize, Moment)>,
     /// How many were forgotten with the trace.
     forgotten: usize,
-    /// The kinds of moment since the last fault.
-    seen: Vec<Moment>,
+    /// The kinds of moment since the last fault; of a hazard, also the way in which it came true.
+    seen: Vec<(Moment, &'static str)>,
     story: Vec<usize>,
     /// The kinds of fact since the last fault.
-    told: Vec<Discriminant<Fact>>,
+    told: Vec<(Discriminant<Fact>, Option<Signal>)>,
     /// How far the trace was read.
     read: usize,
 }
@@ -187,9 +230,10 @@ impl Moments {
             self.seen.clear();
             self.told.clear();
         }
-        let moment = moment.filter(|moment| !self.seen.contains(moment));
+        let way = if let EventKind::Hazard(hazard) = &event.kind { hazard.way() } else { "" };
+        let moment = moment.filter(|&moment| !self.seen.contains(&(moment, way)));
         if let Some(moment) = moment {
-            self.seen.push(moment);
+            self.seen.push((moment, way));
             self.found.push((position, moment));
         }
         if is_news(event) && (self.is_new(event) || moment.is_some()) {
@@ -201,12 +245,15 @@ impl Moments {
     /// and each vote, is always new.
     fn is_new(&mut self, event: &Event) -> bool {
         let EventKind::Fact(fact) = &event.kind else { return true };
-        let kind = std::mem::discriminant(&**fact);
+        let signal = fact.alert().map(|alert| alert.signal);
+        let kind = (std::mem::discriminant(&**fact), signal);
         let is_told = self.told.contains(&kind);
         if !is_told {
             self.told.push(kind);
         }
-        !is_told || matches!(**fact, Fact::VoteGranted { .. })
+        !is_told
+            || signal == Some(Signal::Vote)
+            || matches!(**fact, Fact::VoteGranted { .. } | Fact::Reassigned { .. })
     }
 
     /// All moments, oldest first, with their positions: once per kind per fault.

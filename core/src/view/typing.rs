@@ -15,7 +15,7 @@ pub fn verb(name: &str) -> Option<&'static Verb> {
 
 /// The words that may follow those of a command: its name, or a subcommand, in capitals.
 pub fn command_words(before: &[&str]) -> Vec<String> {
-    let names = node::specs().map(|spec| spec.name);
+    let names = node::specs_ever().map(|spec| spec.name);
     let capitals = str::to_ascii_uppercase;
     let mut found: Vec<String> = match before {
         [] => names.filter_map(|name| name.split('|').next()).map(capitals).collect(),
@@ -69,7 +69,7 @@ pub fn beginning<'a>(all: &'a [String], typed: &'a str) -> impl Iterator<Item = 
 /// The arguments of a command, of whose name these are all the words.
 pub fn command_usage(words: &[&str]) -> Option<&'static str> {
     let name = words.join("|").to_ascii_lowercase();
-    node::specs().find(|spec| spec.name == name).map(|spec| spec.usage)
+    node::specs_ever().find(|spec| spec.name == name).map(|spec| spec.usage)
 }
 
 /// What follows the name of a verb.
@@ -96,15 +96,25 @@ pub fn verb_help(name: &str) -> Option<Vec<String>> {
 /// The help on a Redis command, by its name as it is typed; nothing if there is no such command.
 pub fn command_help(name: &str) -> Option<Vec<String>> {
     let wanted = name.to_ascii_lowercase().replace(' ', "|");
-    let spec = node::specs().find(|spec| spec.name == wanted)?;
+    let spec = node::specs_ever().find(|spec| spec.name == wanted)?;
     let usage = format!("{} {}", name.to_ascii_uppercase(), spec.usage);
-    let summary = format!("  {} (since Redis {})", spec.summary, spec.since);
+    // Redis has no release 9, so only Valkey has what came with it.
+    let program = if spec.since.starts_with("9.") { "Valkey" } else { "Redis" };
+    let summary = format!("  {} (since {program} {})", spec.summary, spec.since);
     Some(vec![usage.trim_end().to_owned(), summary])
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn commands_of_newer_servers_are_known() {
+        let since = |name| command_help(name).and_then(|lines| lines.last().cloned());
+        assert!(since("hexpire").unwrap().ends_with("(since Redis 7.4.0)"));
+        assert!(since("delifeq").unwrap().ends_with("(since Valkey 9.0.0)"));
+        assert!(command_words(&["CLUSTER"]).contains(&"MYSHARDID".to_owned()));
+    }
 
     #[test]
     fn words_come_from_the_rows_that_are_read() {

@@ -61,6 +61,12 @@ impl Dice {
         Dice(Pcg32::new(number, 0))
     }
 
+    /// From here on, the draws are others, which a number chooses.
+    pub fn turn(&mut self, by: u64) {
+        let bits = self.bits();
+        self.0 = Pcg32::new(bits ^ by, bits);
+    }
+
     /// Sixty-four random bits.
     pub fn bits(&mut self) -> u64 {
         self.0.next_u64()

@@ -37,6 +37,15 @@ impl NodeId {
         Some(NodeId(id))
     }
 
+    /// The name of whoever listens at an address. Without a cluster, servers and Sentinels know a
+    /// server by its address only.
+    pub fn at(addr: Addr) -> NodeId {
+        let mut id = [0; 20];
+        id[..4].copy_from_slice(&addr.ip.octets());
+        id[4..6].copy_from_slice(&addr.port.to_be_bytes());
+        NodeId(id)
+    }
+
     pub fn as_bytes(&self) -> &[u8; 20] {
         &self.0
     }
@@ -83,6 +92,16 @@ pub struct Addr {
 }
 
 impl Addr {
+    /// An address without a bus port.
+    pub const fn of(ip: Ipv4Addr, port: u16) -> Addr {
+        Addr { ip, port, bus_port: 0 }
+    }
+
+    /// The same from two words.
+    pub fn parse(ip: &str, port: &str) -> Option<Addr> {
+        Some(Addr::of(ip.parse().ok()?, port.parse().ok()?))
+    }
+
     /// The address of a node on the loopback interface, with the bus port 10,000 above.
     pub const fn loopback(port: u16) -> Addr {
         Addr { ip: Ipv4Addr::LOCALHOST, port, bus_port: port.wrapping_add(10_000) }

@@ -119,10 +119,7 @@ impl SlotSet {
         if self.contains(slot) {
             return false;
         }
-        let bits = Arc::make_mut(self.0.get_or_insert_with(|| Arc::new(NO_BITS.clone())));
-        bits.words[slot.index() / 64] |= 1 << (slot.index() % 64);
-        bits.count += 1;
-        bits.fingerprint ^= mark(slot);
+        Arc::make_mut(self.0.get_or_insert_with(|| Arc::new(NO_BITS.clone()))).insert(slot);
         true
     }
 
@@ -140,6 +137,19 @@ impl SlotSet {
         bits.count -= 1;
         bits.fingerprint ^= mark(slot);
         true
+    }
+
+    /// The slots of both.
+    pub fn with(&self, other: &SlotSet) -> SlotSet {
+        if self.is_empty() { other.clone() } else { self.iter().chain(other.iter()).collect() }
+    }
+
+    /// Its slots that the other one does not have.
+    pub fn without(&self, other: &SlotSet) -> SlotSet {
+        if self.same(other) {
+            return SlotSet::EMPTY;
+        }
+        self.iter().filter(|&slot| !other.contains(slot)).collect()
     }
 
     /// Whether both are the same set: at once if they share their memory.
@@ -211,6 +221,17 @@ impl SlotSet {
     }
 }
 
+impl Bits {
+    fn insert(&mut self, slot: Slot) {
+        let (word, bit) = (&mut self.words[slot.index() / 64], 1 << (slot.index() % 64));
+        if *word & bit == 0 {
+            *word |= bit;
+            self.count += 1;
+            self.fingerprint ^= mark(slot);
+        }
+    }
+}
+
 /// A word that stands for one slot in a fingerprint (the mix of SplitMix64).
 fn mark(slot: Slot) -> u64 {
     let mut word = (u64::from(slot.0) + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
@@ -221,11 +242,9 @@ fn mark(slot: Slot) -> u64 {
 
 impl FromIterator<Slot> for SlotSet {
     fn from_iter<I: IntoIterator<Item = Slot>>(slots: I) -> SlotSet {
-        let mut set = SlotSet::default();
-        for slot in slots {
-            set.insert(slot);
-        }
-        set
+        let mut bits = NO_BITS.clone();
+        slots.into_iter().for_each(|slot| bits.insert(slot));
+        SlotSet((bits.count > 0).then(|| Arc::new(bits)))
     }
 }
 

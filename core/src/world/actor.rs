@@ -132,8 +132,14 @@ impl Server {
         Span::from_micros(self.timer.below(within.micros()))
     }
 
+    /// From here on, it ticks at other moments.
+    pub fn turn_timer(&mut self, fate: u64) {
+        self.timer.turn(fate);
+    }
+
     pub fn next_tick(&mut self) -> Span {
-        TICK + Span::from_micros(self.timer.below(TICK_LATE_MAX + 1))
+        self.node.draw_period(&mut self.timer).unwrap_or(TICK)
+            + Span::from_micros(self.timer.below(TICK_LATE_MAX + 1))
     }
 }
 

@@ -48,6 +48,10 @@ pub enum Opinion {
     Fail,
     Master,
     Replica,
+    /// SDOWN: a Sentinel cannot reach it. This is still so when it is ODOWN.
+    Sdown,
+    /// ODOWN: a quorum of Sentinels cannot reach it.
+    Odown,
 }
 
 /// One form of a condition, for help and documents.
@@ -73,6 +77,7 @@ pub const FORMS: &[Form] = &[
         "7000 sees 7001 pfail",
         "its CLUSTER NODES",
     ),
+    form("PORT sees PORT sdown|odown", "7003 sees 7000 odown", "the flags at a Sentinel"),
     form("PORT sees PORT own SLOT", "7000 sees 7004 own 10778", "its CLUSTER SLOTS"),
     form(
         "nobody but PORT owns SLOT",
@@ -90,6 +95,8 @@ const OPINIONS: &[(&str, Opinion)] = &[
     ("fail", Opinion::Fail),
     ("master", Opinion::Master),
     ("replica", Opinion::Replica),
+    ("sdown", Opinion::Sdown),
+    ("odown", Opinion::Odown),
 ];
 
 /// A condition of one node.
@@ -229,7 +236,7 @@ mod tests {
     #[test]
     fn mistakes_are_pointed_at() {
         let cases = [
-            ("7000 sees 7001 dead", 16, "one of: ok, pfail, fail, master, replica"),
+            ("7000 sees 7001 dead", 16, "one of: ok, pfail, fail, master, replica, sdown, odown"),
             ("7000 see 7001 fail", 6, "did you mean `sees`?"),
             ("7000 sees 7001 own 20000", 20, "slots are numbered from 0 to 16383"),
         ];

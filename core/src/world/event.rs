@@ -243,6 +243,7 @@ impl What {
             Part::Ok => (ReplicationPart::Ok, 0),
             Part::Newline => (ReplicationPart::Newline, 0),
             Part::Psync { want } => (ReplicationPart::Psync, want.map_or(0, |(_, offset)| offset)),
+            Part::Swap { offset, .. } => (ReplicationPart::Psync, *offset),
             Part::FullResync { offset, .. } => (ReplicationPart::FullResync, *offset),
             Part::Snapshot { offset, .. } => (ReplicationPart::Snapshot, *offset),
             Part::Continue { .. } => (ReplicationPart::Continue, 0),

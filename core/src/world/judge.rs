@@ -6,7 +6,9 @@
 
 use super::World;
 use super::condition::{Condition, Opinion as Claim};
+use super::sentinels::are_settled;
 use super::step::Port;
+use crate::data::IS_WHOLE;
 use crate::node::{Belief, Health, Node, Opinion, Role};
 use crate::words::NodeId;
 
@@ -19,7 +21,9 @@ impl World {
     fn judge(&self, condition: &Condition) -> Option<bool> {
         Some(match *condition {
             Condition::IsMaster(node) => self.running(node)?.is_master(),
-            Condition::IsReplica { node, of: None } => !self.running(node)?.is_master(),
+            Condition::IsReplica { node, of: None } => {
+                matches!(self.running(node)?.role(), Role::Replica { .. })
+            }
             Condition::IsReplica { node, of: Some(of) } => {
                 self.running(node)?.master() == Some(self.id_of(of)?)
             }
@@ -51,7 +55,7 @@ impl World {
     }
 
     fn id_of(&self, port: Port) -> Option<NodeId> {
-        Some(self.node(port)?.id())
+        Some(self.node(port)?.known_as())
     }
 
     fn belief(&self, by: Port, of: Port) -> Option<Belief<'_>> {
@@ -62,6 +66,13 @@ impl World {
     /// slot, and who has failed.
     fn is_settled(&self) -> bool {
         let mut views = self.servers().filter(|(_, _, server)| server.is_running());
+        if IS_WHOLE && self.setup.sentinels > 0 {
+            let is_sentinel = |port: &Port| self.setup.sentinel_ports().contains(&port.number());
+            let (sentinels, servers): (Vec<_>, Vec<_>) =
+                views.map(|(_, port, _)| port).partition(is_sentinel);
+            return !sentinels.is_empty()
+                && are_settled(&sentinels, &servers, |it| self.holds(&it));
+        }
         let Some((_, _, first)) = views.next() else { return false };
         let first = view(&first.node);
         views.all(|(_, _, server)| is_same(&first, &view(&server.node)))
@@ -73,6 +84,8 @@ fn sees(belief: &Belief<'_>, what: Claim) -> bool {
         Claim::Ok => belief.opinion == Opinion::Ok,
         Claim::Pfail => belief.opinion == Opinion::Pfail,
         Claim::Fail => belief.opinion == Opinion::Fail,
+        Claim::Sdown => matches!(belief.opinion, Opinion::Sdown | Opinion::Odown),
+        Claim::Odown => belief.opinion == Opinion::Odown,
         Claim::Master => belief.role == Role::Master,
         Claim::Replica => matches!(belief.role, Role::Replica { .. }),
     }

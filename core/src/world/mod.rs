@@ -18,6 +18,7 @@ mod busy;
 pub mod client;
 pub mod condition;
 pub mod event;
+mod fate;
 pub mod forming;
 pub mod heirs;
 pub mod held;
@@ -28,6 +29,7 @@ mod outside;
 mod perform;
 pub mod queue;
 mod run;
+pub mod sentinels;
 pub mod session;
 pub mod setup;
 pub mod slot_cache;
@@ -116,6 +118,11 @@ impl World {
     /// The digest of all effects and steps so far, equal for equal runs at every level of trace.
     pub fn digest(&self) -> u64 {
         self.digest.value()
+    }
+
+    /// How many events there were, whether or not a trace has kept them.
+    pub fn event_count(&self) -> u64 {
+        self.world_count + self.counts.iter().sum::<u64>()
     }
 
     /// When something happens next.

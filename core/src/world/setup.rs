@@ -21,10 +21,11 @@ use super::paths::Delay;
 use super::perform::{By, Scratch};
 use super::queue::{Due, Queue};
 use super::trace::{Level, Trace};
-use super::{World, step::Port};
-use crate::data::{Reply, decode_reply, encode_call};
+use super::{World, sentinels, step::Port};
+use crate::data::{IS_WHOLE, Reply, decode_reply, encode_call, lacked};
 use crate::node::{
     self, Config, Effect, Health, Input, Linked, Node, Opinion, Packet, Profile, Role, Service,
+    Version,
 };
 use crate::words::{ActorId, Addr, ConnId, Digest, EventId, SLOT_COUNT, Span, Time};
 
@@ -52,6 +53,8 @@ pub struct Setup {
     pub replicas: u16,
     /// Nodes that know nobody, in the place of masters and replicas: those are 0 then.
     pub empty: u16,
+    /// How many Sentinels watch the master ([`Setup::with_sentinels`]).
+    pub sentinels: u16,
     pub seed: u64,
     pub first_port: u16,
     /// How long packets take where nothing is slow.
@@ -71,6 +74,7 @@ impl Default for Setup {
             masters: 3,
             replicas: 1,
             empty: 0,
+            sentinels: 0,
             seed: 1,
             first_port: 7000,
             delay: Delay { latency: Span::from_micros(200), jitter: Span::from_micros(200) },
@@ -83,9 +87,16 @@ impl Default for Setup {
 }
 
 impl Setup {
+    /// The same nodes, with the rules and the usual settings of another server.
+    pub fn with_version(self, version: Version) -> Setup {
+        let mut config = self.config;
+        config.repl_backlog_bytes = Profile::of(version).backlog_bytes;
+        Setup { profile: Profile::of(version), config, ..self }
+    }
+
     /// How many nodes there are.
     pub fn nodes(&self) -> u16 {
-        self.masters * (1 + self.replicas) + self.empty
+        self.masters * (1 + self.replicas) + self.empty + self.sentinels
     }
 }
 
@@ -131,6 +142,7 @@ impl World {
         let mut world = World::new(setup);
         let mut trace = Trace::new(Level::Off);
         let is_ready = match world.setup.empty {
+            0 if world.setup.sentinels > 0 => world.form_with_sentinels(&mut trace),
             0 => {
                 let has_formed = world.form(&mut trace);
                 forming::tell(|| Forming::Over);
@@ -154,6 +166,27 @@ impl World {
         }
         self.attach_replicas(trace);
         self.form_until(trace, World::all_are_in_step)
+    }
+
+    /// Whether the Sentinels have found everybody. A small build asks for the whole one.
+    fn form_with_sentinels(&mut self, trace: &mut Trace) -> bool {
+        if !IS_WHOLE {
+            lacked();
+            return true;
+        }
+        let limit = self.now() + FORMATION_MAX;
+        self.run_for(STARTS_WITHIN, trace);
+        for round in sentinels::founding(&self.setup, "127.0.0.1") {
+            for (port, words) in &round.orders {
+                let node = self.find(*port).expect("all nodes of the setup were started");
+                self.found(node, &words.iter().map(String::as_str).collect::<Vec<_>>(), trace);
+            }
+            while !round.until.iter().all(|it| self.holds(it)) && self.now() < limit {
+                self.run_for(POLL, trace);
+            }
+        }
+        self.run_for(sentinels::LINKED_WITHIN, trace);
+        self.now() < limit
     }
 
     /// Sends one command to a node as if from a client beside it, and takes the reply: no time
@@ -199,7 +232,10 @@ impl World {
     pub(super) fn add_server(&mut self, port: Port, cause: Option<EventId>, trace: &mut Trace) {
         let name = Arc::from(port.to_string());
         let actor = self.network.add_host(name, Some(Addr::loopback(port.number())));
-        let config = self.setup.config.clone();
+        let mut config = self.setup.config.clone();
+        if IS_WHOLE && self.setup.sentinel_ports().contains(&port.number()) {
+            config.sentinel = node::Switch::Yes;
+        }
         let server = self.new_server(port, (0, 0), config, (None, node::Found::default()));
         self.actors.push(Arc::new(Actor::Server(Box::new(server))));
         self.counts.push(0);
@@ -354,9 +390,10 @@ impl World {
     }
 
     /// The process of a server that is being started again takes the place of the old one.
-    pub(super) fn replace_server(&mut self, actor: ActorId, new: Server) {
-        let id = new.node.id();
+    pub(super) fn replace_server(&mut self, actor: ActorId, mut new: Server) {
         if let Some(server) = self.server_mut(actor) {
+            new.node.inherit(&server.node);
+            let id = new.node.id();
             let past = std::mem::replace(server, new).node.id();
             if past != id {
                 self.past_ids.push((actor, past));

@@ -14,6 +14,7 @@ pub mod invariant;
 pub mod ledger;
 mod locks;
 mod lost_writes;
+mod replica_reads;
 
 use super::actor::Server;
 use super::client::{ClientNote, KeyNumber};
@@ -28,6 +29,7 @@ use invariant::{Broken, Invariants, Offsets, Seen, Sight, Stance};
 use ledger::Ledger;
 use locks::Locks;
 use lost_writes::writes_at;
+use replica_reads::{Outdated, ReplicaReads};
 
 /// What the watch remembers.
 #[derive(Clone, Debug, Default)]
@@ -35,6 +37,7 @@ pub struct Watch {
     invariants: Invariants,
     hazards: Hazards,
     locks: Locks,
+    replica_reads: ReplicaReads,
     /// The first of each name.
     broken: Vec<Broken>,
     /// By actor; clients have empty ones.
@@ -88,10 +91,11 @@ impl World {
         let moment = match &kind {
             EventKind::Fact(fact) => self.watch_fact(by.0, fact),
             EventKind::Client(note) => {
+                let stale = self.watch_read(by.0, note);
                 // Servers without a cluster each have a lock of their own.
                 let is_cluster = self.setup.config.cluster_enabled.is_on();
                 let lock = || self.watch.locks.note(by.0, self.now(), note);
-                watch_note(note).or_else(|| is_cluster.then(lock)?)
+                watch_note(note).or_else(|| is_cluster.then(lock)?).or(stale)
             }
             _ => None,
         };
@@ -100,6 +104,19 @@ impl World {
             self.watch_moment(moment, Some(event), trace);
         }
         event
+    }
+
+    /// Looks at a read from a replica. Programs outside are many clients under one name, so their
+    /// answers cannot be told apart.
+    fn watch_read(&mut self, client: ActorId, note: &ClientNote) -> Option<Moment> {
+        if self.door.as_ref().is_some_and(|door| door.actor == client) {
+            return None;
+        }
+        let moment = self.watch.replica_reads.note(client, note);
+        if let Some(read) = Outdated::of(self, note) {
+            self.watch.replica_reads.expect(client, read);
+        }
+        moment
     }
 
     /// Looks at what a node has noted; the moment of a hazard, if it may be one.
@@ -207,7 +224,8 @@ impl World {
         if let Some(broken) = self.watch.invariants.see(&sight)
             && !self.watch.broken.iter().any(|known| known.name == broken.name)
         {
-            self.watch.broken.push(broken);
+            let detail = format!("{} {}", self.name(node), broken.detail);
+            self.watch.broken.push(Broken { detail, ..broken });
         }
     }
 
@@ -219,7 +237,8 @@ impl World {
             return None;
         }
         let id = node.master()?;
-        let is_it = |&at: &ActorId| self.server(at).is_some_and(|server| server.node.id() == id);
+        let is_it =
+            |&at: &ActorId| self.server(at).is_some_and(|server| server.node.known_as() == id);
         let known = self.seat(actor).source.filter(is_it);
         let source = known.or_else(|| self.actors().find(is_it))?;
         self.seat_mut(actor).source = Some(source);

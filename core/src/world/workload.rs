@@ -73,6 +73,11 @@ enum What {
 }
 
 impl Workload {
+    /// From here on, users do other things.
+    pub fn turn_dice(&mut self, fate: u64) {
+        self.dice.turn(fate);
+    }
+
     /// Users that know the nodes `via` and begin at `now`.
     pub fn new(plan: Plan, via: &[Endpoint], dice: Dice, now: Time) -> Workload {
         assert!(!via.is_empty(), "a workload needs a node to begin with");

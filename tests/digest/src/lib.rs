@@ -1,7 +1,8 @@
 //! Golden scripts: what they are, how they are played, and what remains of a run, its digest.
 //!
-//! A script shows one claim. Its first line says it, `# Pings are ...`; the second may set the
-//! stage, `cluster: { masters: 3 }`; what follows is a transcript as in a lesson's `lab` block. So
+//! A script shows one claim. Its first line says it, `# Pings are ...`; the next ones may set the
+//! stage, `cluster: { masters: 3 }`, and name the server, `valkey: "9"`, as a lesson's front matter
+//! does; what follows is a transcript as in a lesson's `lab` block. So
 //! a script is played as what it is, a lesson of one block, and its findings are the lesson's with
 //! the lines counted from the script's own beginning.
 //!
@@ -20,6 +21,8 @@ use hashslot_core::world::Session;
 
 /// The stage of a script that says nothing about it.
 const STAGE: &str = "cluster: { masters: 3, replicas: 1, node-timeout: 2s, seed: 7 }";
+/// The server of a script that names none.
+const SERVER: &str = "redis: \"7.0\"";
 /// The lines of the lesson above the script's transcript: the front matter and the fence.
 const LINES_ABOVE: usize = 10;
 
@@ -83,21 +86,31 @@ impl Script {
     }
 }
 
-/// The lines before the transcript: the claim, and the stage if there is one.
+/// The lines before the transcript: the claim, then the stage and the server if they are there.
 fn head_of<'a>(lines: &'a [&'a str]) -> &'a [&'a str] {
-    let has_stage = lines
-        .get(1)
-        .is_some_and(|line| line.starts_with("cluster:") || line.starts_with("servers:"));
-    &lines[..lines.len().min(1 + usize::from(has_stage))]
+    let is_head =
+        |line: &&&str| line_with(&STAGES, &[line]).or(line_with(&SERVERS, &[line])).is_some();
+    let more = lines.iter().skip(1).take_while(is_head).count();
+    &lines[..lines.len().min(1 + more)]
+}
+
+const STAGES: [&str; 3] = ["cluster:", "servers:", "sentinel:"];
+const SERVERS: [&str; 2] = ["redis:", "valkey:"];
+
+/// The line that begins with one of these keys.
+fn line_with<'a>(keys: &[&str], lines: &[&'a str]) -> Option<&'a str> {
+    lines.iter().copied().find(|line| keys.iter().any(|key| line.starts_with(key)))
 }
 
 /// A script as the lesson that it is.
 pub fn as_lesson(source: &str) -> String {
     let lines: Vec<&str> = source.lines().collect();
     let head = head_of(&lines);
-    let (stage, transcript) = (head.get(1).unwrap_or(&STAGE), lines[head.len()..].join("\n"));
+    let stage = line_with(&STAGES, head).unwrap_or(STAGE);
+    let server = line_with(&SERVERS, head).unwrap_or(SERVER);
+    let transcript = lines[head.len()..].join("\n");
     format!(
-        "---\nformat: 1\nredis: \"7.0\"\ntitle: A golden script\nabout: Shows one claim.\n\
+        "---\nformat: 1\n{server}\ntitle: A golden script\nabout: Shows one claim.\n\
          minutes: 1\nmisconception: Not a lesson.\n{stage}\n---\n```lab\n{transcript}\n```\n"
     )
 }

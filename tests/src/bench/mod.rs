@@ -22,6 +22,8 @@ mod page;
 mod play;
 mod scale;
 #[cfg(feature = "browser")]
+mod studies;
+#[cfg(feature = "browser")]
 mod weight;
 #[cfg(feature = "browser")]
 mod worker;
@@ -112,7 +114,7 @@ fn report(measures: &[Measure]) -> io::Result<()> {
 
 /// What can be measured alone, as `make bench PARTS="core groups"`.
 #[cfg(feature = "browser")]
-const PARTS: [&str; 5] = ["core", "age", "clients", "groups", "page"];
+const PARTS: [&str; 6] = ["core", "age", "clients", "groups", "page", "studies"];
 
 /// Measures these parts, or everything, and prints the table. Only a table of everything is written
 /// to `target/bench.json`.
@@ -137,6 +139,7 @@ pub async fn run(parts: &[String]) -> io::Result<()> {
             "clients" => measures.extend(clients::measure()?),
             #[cfg(unix)]
             "groups" => measures.extend(groups::measure()?),
+            "studies" => measures.extend(studies::measure().await?),
             "page" => has_browser = measure_page(&mut measures).await?,
             _ => println!("It needs a system like Linux."),
         }

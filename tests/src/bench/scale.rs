@@ -50,17 +50,17 @@ pub fn measure() -> Vec<Measure> {
     let (name, unit) = ("founding 1000 nodes, node-timeout 15 s", "s");
     measures.push(Measure::new(name, founding_s, unit, Goal::Under(120.0)));
     let found = grow(&mut thousand, THOUSAND, Level::Off);
-    measures.push(speed("native, 1000 nodes, node-timeout 15 s", &found, 1.0));
+    measures.push(speed("native, 1000 nodes, node-timeout 15 s", &found, 4.0));
     if let Some(megabytes) = peak_mb() {
         let name = "peak memory, 1000 nodes";
-        measures.push(Measure::new(name, megabytes, "MiB", Goal::Under(1024.0)));
+        measures.push(Measure::new(name, megabytes, "MB", Goal::Under(500.0)));
     }
     drop(thousand);
     for (name, size, level, least) in [
         ("native, 100 nodes", HUNDRED, Level::Off, 500.0),
         ("native, 100 nodes, node-timeout 15 s", HUNDRED_SLOW, Level::Off, 500.0),
         ("native, 6 nodes, trace on facts", SIX, Level::Facts, 10_000.0),
-        ("native, 6 nodes, no trace", SIX, Level::Off, 30_000.0),
+        ("native, 6 nodes, no trace", SIX, Level::Off, 60_000.0),
     ] {
         measures.push(speed(name, &grow(&mut form(size), size, level), least));
     }
@@ -118,13 +118,13 @@ fn delivered(world: &mut World) -> f64 {
     received.sum()
 }
 
-/// The most memory that this process ever held, in mebibytes; nothing on a system that does not
+/// The most memory that this process ever held, in megabytes; nothing on a system that does not
 /// tell.
 fn peak_mb() -> Option<f64> {
     let status = fs::read_to_string("/proc/self/status").ok()?;
     let kilobytes = status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?;
     let kilobytes: f64 = kilobytes.split_whitespace().next()?.parse().ok()?;
-    Some(kilobytes / 1024.0)
+    Some(kilobytes * 1024.0 / 1e6)
 }
 
 /// The cost of a message as the cluster grows.

@@ -18,8 +18,8 @@ pub fn measure(server: &CommandServer) -> io::Result<[Measure; 2]> {
     for entry in fs::read_dir(root().join("target/site"))? {
         let path = entry?.path();
         let name = path.file_name().unwrap_or_default().to_string_lossy();
-        // These are loaded when a rare command is typed, or the list of lessons is opened.
-        if name.starts_with("whole") || name.starts_with("lessons.") {
+        // These are loaded when a rare command is typed, or Study or the list of lessons is opened.
+        if ["whole", "study.", "lessons."].iter().any(|part| name.starts_with(part)) {
             continue;
         }
         let bytes = served(&server.url, &path)?;

@@ -8,7 +8,7 @@ use crate::browser::{Browser, FileServer, Screen, Theme};
 
 /// A worker of the wasm file that times a run of ten minutes and a thousand seeks in it.
 const WORKER: &str = r#"
-import init, { Trial } from "./hashslot.js";
+import init, { Trial } from "./whole.js";
 
 const RUN_MS = 600_000;
 const SEEKS = 1_000;
@@ -43,9 +43,19 @@ function seekP95(workload) {
   return times.sort((a, b) => a - b)[Math.floor(SEEKS * 0.95)];
 }
 
+function thousand(memory) {
+  const trial = Trial.large(1_000);
+  const start = performance.now();
+  trial.run(15_000);
+  return [15_000 / (performance.now() - start), memory.buffer.byteLength / 1e6];
+}
+
+addEventListener("unhandledrejection", ({ reason }) => postMessage(String(reason)));
+
 addEventListener("message", async ({ data: workload }) => {
-  await init();
-  postMessage([speed(null), speed(workload), seekP95(null), seekP95(workload)]);
+  const { memory } = await init({ module_or_path: "whole_bg.wasm" });
+  const small = [speed(null), speed(workload), seekP95(null), seekP95(workload)];
+  postMessage([...small, ...thousand(memory)]);
 });
 "#;
 
@@ -78,9 +88,11 @@ pub async fn measure() -> Vec<Measure> {
     let fast = Goal::AtLeast(500.0);
     let quick = Goal::Under(16.0);
     vec![
-        Measure::new("Chromium, trace on", value(0), "x", fast),
+        Measure::new("Chromium, trace on", value(0), "x", Goal::AtLeast(10_000.0)),
         Measure::new("Chromium, trace on, workload 20/s", value(1), "x", fast),
         Measure::new("Chromium seek, 95th", value(2), "ms", quick),
         Measure::new("Chromium seek, 95th, workload 20/s", value(3), "ms", quick),
+        Measure::new("Chromium, 1000 nodes, trace on facts", value(4), "x", Goal::AtLeast(1.0)),
+        Measure::new("Chromium, memory for 1000 nodes", value(5), "MB", Goal::Under(500.0)),
     ]
 }

@@ -21,13 +21,14 @@ fn main() {
 mod stage {
     use hashslot::live::docker::Docker;
     use hashslot::live::{Afterwards, Cluster, Options, Program, Target, Trouble};
+    use hashslot_core::node::Version;
     use hashslot_core::world::Setup;
     use hashslot_core::world::step::Line;
 
     pub fn hold() -> Result<(), Trouble> {
         let mut words = std::env::args().skip(1);
         let target = match words.next().as_deref() {
-            Some("processes") => Target::Processes(Program::find()?),
+            Some("processes") => Target::Processes(Program::find(Version::default())?),
             Some(word) if word.starts_with("docker=") => {
                 Target::Docker(Docker::find(&word["docker=".len()..])?)
             }

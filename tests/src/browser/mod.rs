@@ -18,6 +18,7 @@
 mod audit;
 mod builds;
 mod chromium;
+mod download;
 mod drop;
 mod hand;
 mod keyboard;
@@ -29,6 +30,7 @@ mod recorder;
 mod scenes;
 mod served;
 mod servers;
+mod study;
 mod twin;
 
 use std::path::PathBuf;
@@ -44,6 +46,7 @@ pub use play::play_lesson;
 pub use scenes::{SCENES, Scene};
 pub use served::{Caller, GLANCE, Record, Served};
 pub use servers::{CommandServer, FileServer};
+pub use study::{LONG_RUN, LOSING_RUN, lesson_of, open_study};
 pub use twin::Twin;
 
 /// Where `make site` writes the page.

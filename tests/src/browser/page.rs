@@ -10,8 +10,8 @@ use thirtyfour::prelude::*;
 use super::root;
 
 /// How long something may take to appear before a test fails. Machines under load are slow.
-const PATIENCE: Duration = Duration::from_secs(120);
-const LOOK_EVERY: Duration = Duration::from_millis(25);
+pub(super) const PATIENCE: Duration = Duration::from_secs(120);
+pub(super) const LOOK_EVERY: Duration = Duration::from_millis(25);
 
 /// A size in CSS pixels.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -127,12 +127,14 @@ impl Page {
 
     /// The element that a CSS selector names, as soon as there is one.
     pub async fn find(&self, selector: &str) -> WebElement {
-        self.session
-            .query(By::Css(selector))
-            .wait(PATIENCE, LOOK_EVERY)
-            .first()
-            .await
-            .unwrap_or_else(|error| panic!("{selector} is not on the page: {error}"))
+        let query = self.session.query(By::Css(selector)).wait(PATIENCE, LOOK_EVERY);
+        match query.first().await {
+            Ok(element) => element,
+            Err(error) => {
+                let shown = self.evaluate("return document.body.innerText.slice(0, 500);").await;
+                panic!("{selector} is not on the page, which shows {shown}: {error}");
+            }
+        }
     }
 
     pub async fn click(&self, selector: &str) {

@@ -56,6 +56,12 @@ impl Player<'_> {
                 .await;
                 self.press(&format!("[data-block='{block}'] #primary")).await;
                 self.twin.ask(Ask::Continue);
+                // Until the page has the answer, there is no newer present to which it could go.
+                self.wait(&format!(
+                    "return document.querySelectorAll('[data-block=\"{block}\"] .step.done')
+                        .length > {done};"
+                ))
+                .await;
                 self.to_present().await;
             }
             RunnerAsk::Predict { block } => {

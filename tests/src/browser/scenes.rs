@@ -49,6 +49,7 @@ pub const SCENES: &[Scene] = &[
     scene("terminal", || at("7001 as FAIL"), &[Key("`"), See("#terminal")]),
     scene("share", || at("7001 as FAIL"), &[Key("s"), See("[role=dialog], dialog")]),
     scene("keys", || at("7001 as FAIL"), &[Key("?"), See("[role=dialog], dialog")]),
+    scene("signs", || at("7001 as FAIL"), &[Click("#signs"), See("#signs-sheet li")]),
     scene("prediction", || prediction(&[]), &[Show(".predict .commit")]),
     scene("verdict", || prediction(&[Ask::Choose { option: 2 }]), &[Show(".verdict")]),
     scene("counter-run", counter_run, &[Show(".counter")]),

@@ -140,8 +140,8 @@ impl Twin {
 /// Who holds whom for PFAIL or FAIL.
 pub fn believed(shown: &Shown) -> BTreeSet<Mark> {
     let name = |opinion| match opinion {
-        Opinion::Pfail => Some("pfail".to_owned()),
-        Opinion::Fail => Some("fail".to_owned()),
+        Opinion::Pfail | Opinion::Sdown => Some("pfail".to_owned()),
+        Opinion::Fail | Opinion::Odown => Some("fail".to_owned()),
         Opinion::Ok | Opinion::Handshake => None,
     };
     let of_node = |node: &hashslot_core::view::NodeOnStage| {

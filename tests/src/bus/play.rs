@@ -95,7 +95,11 @@ impl Stage {
         let nodes_conf = script.nodes_conf(&ports);
         let settings = SETTINGS.into_iter().chain(script.settings.iter().copied());
         let settings: Vec<_> = settings.collect();
-        let beginning = Beginning { settings: &settings, nodes_conf: Some(&nodes_conf) };
+        let beginning = Beginning {
+            settings: &settings,
+            nodes_conf: Some(&nodes_conf),
+            ..Beginning::default()
+        };
         let Some(real) = Served::start(peers, beginning) else { return Ok(None) };
         let mut config = Config::default();
         for (name, value) in settings {

@@ -31,8 +31,21 @@ pub fn image() -> String {
 
 /// The engine of this machine, with an image; `None`, said plainly, if there is none.
 pub fn docker() -> Option<Docker> {
+    engine(&image(), &[])
+}
+
+/// What the scripts of `hashslot export` need besides a server.
+const TOOLS: [&str; 9] = ["redis-cli", "sh", "cat", "seq", "sed", "grep", "tr", "sleep", "cut"];
+
+/// The same, whose image has a shell as the official one has; and what the image is called.
+pub fn docker_with_shell() -> Option<(Docker, String)> {
+    let image = image().replace("redis:", "redis-shell:");
+    Some((engine(&image, &TOOLS)?, image))
+}
+
+fn engine(image: &str, tools: &[&str]) -> Option<Docker> {
     let program = program()?;
-    let docker = match Docker::connect(&image()) {
+    let docker = match Docker::connect(image) {
         Ok(docker) => docker,
         Err(trouble) => {
             skip(&format!("{trouble}; .ci/docker starts one for the tests"));
@@ -42,22 +55,28 @@ pub fn docker() -> Option<Docker> {
     static IMPORT: Mutex<()> = Mutex::new(());
     let _alone = IMPORT.lock().unwrap_or_else(PoisonError::into_inner);
     if !docker.has_image().unwrap_or_else(|trouble| panic!("{trouble}")) {
-        let files = pack(program.path()).expect("redis-server and its libraries can be read");
+        let programs = [program.path()].into_iter().chain(tools.iter().map(Path::new));
+        let files = pack(programs).expect("programs and their libraries can be read");
         docker.import(files.into()).unwrap_or_else(|trouble| panic!("{trouble}"));
     }
     Some(docker)
 }
 
-/// An archive of a program and of the libraries that it needs.
-fn pack(program: &Path) -> io::Result<Vec<u8>> {
-    let program = find(program)?;
-    let listed = Command::new("ldd").arg(&program).output()?;
-    let listed = String::from_utf8_lossy(&listed.stdout).into_owned();
-    let libraries = listed.split_whitespace().filter(|word| word.starts_with('/'));
+/// An archive of programs and of the libraries that they need.
+fn pack<'a>(programs: impl Iterator<Item = &'a Path>) -> io::Result<Vec<u8>> {
     let mut archive = tar::Builder::new(Vec::new());
-    archive.append_path_with_name(&program, "usr/bin/redis-server")?;
-    for library in libraries.collect::<BTreeSet<_>>() {
-        let real = fs::canonicalize(library)?;
+    let mut libraries = BTreeSet::new();
+    for name in programs {
+        let program = find(name)?;
+        let listed = Command::new("ldd").arg(&program).output()?;
+        let listed = String::from_utf8_lossy(&listed.stdout).into_owned();
+        let needed = listed.split_whitespace().filter(|word| word.starts_with('/'));
+        libraries.extend(needed.map(str::to_owned));
+        let name = name.file_name().unwrap_or_default();
+        archive.append_path_with_name(&program, Path::new("usr/bin").join(name))?;
+    }
+    for library in libraries {
+        let real = fs::canonicalize(&library)?;
         archive.append_path_with_name(real, library.trim_start_matches('/'))?;
     }
     archive.into_inner()

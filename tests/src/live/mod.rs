@@ -13,15 +13,30 @@ pub mod transcript;
 use std::process::Command;
 
 use hashslot::live::Program;
+use hashslot_core::node::Version;
 
-use crate::real::skip;
+use crate::real::{skip, version};
 
 /// The redis-server of this machine; `None`, said plainly, if there is none of 7.0.
 pub fn program() -> Option<Program> {
-    match Program::find() {
+    match Program::find(Version::default()) {
         Ok(program) => Some(program),
         Err(trouble) => {
             skip(&trouble.to_string());
+            None
+        }
+    }
+}
+
+/// The real server of a version; `None`, said plainly, if it is not here.
+pub fn program_of(version: Version) -> Option<Program> {
+    if version == Version::default() {
+        return program();
+    }
+    match Program::of_any_version(&version::program(version)) {
+        Ok(program) => Some(program),
+        Err(_) => {
+            skip(&format!("{version} is not in .tools/servers: .ci/newer"));
             None
         }
     }

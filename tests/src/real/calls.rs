@@ -6,10 +6,12 @@
 //! ever the same: no reply depends on the milliseconds between two servers' clocks.
 
 use bytes::Bytes;
-use hashslot_core::data::{Context, Group, Keyspace, Reply, Role, execute, rows};
+use hashslot_core::data::{Context, Group, Keyspace, Reply, Role, execute};
+use hashslot_core::node::Version;
 use hashslot_core::words::{Dice, Time};
 
 use super::usage::{Part, parts_of};
+use super::version::{rows, run};
 use super::{Call, words};
 
 /// When calls are tried: after the moments that are long ago, before those that are far away.
@@ -184,6 +186,7 @@ pub struct Calls {
     commands: Vec<Command>,
     /// The group of the command that is being called.
     group: Group,
+    version: Version,
     /// What the script has made so far, to see whether a call is right.
     keyspace: Keyspace,
 }
@@ -210,16 +213,21 @@ impl From<Call> for Tried {
 impl Calls {
     /// Calls of all commands; or of those that are named, and of all in the groups that are.
     pub fn new(seed: u64, named: &[&str]) -> Calls {
+        Calls::of(Version::default(), seed, named)
+    }
+
+    /// The same of another version.
+    pub fn of(version: Version, seed: u64, named: &[&str]) -> Calls {
         let is_named = |name, group: Group| {
             let is_meant =
                 named.is_empty() || named.contains(&name) || named.contains(&group.name());
             is_meant && !LEFT_OUT.contains(&name)
         };
         let command = |name, group, usage| Command { name, group, parts: parts_of(usage) };
-        let all = rows().filter(|row| is_named(row.name, row.group));
+        let all = rows(version).filter(|row| is_named(row.name, row.group));
         let commands = all.map(|row| command(row.name, row.group, row.usage)).collect();
         let dice = Dice::new(seed, "calls", 0);
-        Calls { dice, commands, group: Group::Generic, keyspace: Keyspace::new() }
+        Calls { dice, commands, group: Group::Generic, version, keyspace: Keyspace::new() }
     }
 
     /// The commands that are called, each with all its options.
@@ -275,18 +283,20 @@ impl Calls {
     /// Whether the simulated server does not refuse a call, which it runs.
     fn succeeds(&mut self, call: &Call) -> bool {
         let mut context = Context::new(NOW, Role::Master);
-        !execute(&mut self.keyspace, &mut context, call).reply.is_error()
+        !run(self.version, &mut self.keyspace, &mut context, call).reply.is_error()
     }
 
     fn call_of(&mut self, command: &Command) -> Tried {
         let mut call: Call = command.name.split('|').map(|word| self.any_case(word)).collect();
         let mut options = Vec::new();
-        let (mut numkeys, mut keys) = (None, 0);
+        // What is counted, and where the count stands.
+        let (mut numkeys, mut keys, mut counted) = (None, 0, "key");
         for part in &command.parts {
             for word in part.words(&mut self.dice, &mut options) {
                 match word {
                     "numkeys" => numkeys = Some(call.len()),
-                    "key" => keys += 1,
+                    "numfields" => (numkeys, keys, counted) = (Some(call.len()), 0, "field"),
+                    _ if word == counted => keys += 1,
                     _ => {}
                 }
                 let argument = self.argument(word);
@@ -324,7 +334,10 @@ impl Calls {
             "ttl" if self.rarely(4) => return self.span(1_000),
             "ttl" => &TTLS,
             "frequency" => &FREQUENCIES,
-            "value" | "message" => return Bytes::from_static(self.pick(&VALUES)),
+            "numfields" => &["1", "2", "0", "-1", "x"],
+            "value" | "comparison-value" | "message" => {
+                return Bytes::from_static(self.pick(&VALUES));
+            }
             "seconds" => return self.span(1),
             "milliseconds" => return self.span(1_000),
             "key" | "newkey" | "source" | "destination" | "key1" | "key2" | "dst" | "src" => {

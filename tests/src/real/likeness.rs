@@ -83,7 +83,7 @@ pub fn unless_same_dump(real: &Reply, simulated: &Reply) -> Option<Unlike> {
 }
 
 /// All that a reply holds, however it is nested.
-fn leaves(reply: &Reply) -> Vec<String> {
+pub fn leaves(reply: &Reply) -> Vec<String> {
     match reply {
         Reply::Array(items) | Reply::Set(items) | Reply::Push(items) => {
             items.iter().flat_map(leaves).collect()

@@ -5,13 +5,15 @@ use std::time::SystemTime;
 
 use bytes::{Bytes, BytesMut};
 use hashslot_core::data::{self, Context, Keyspace, Protocol, Reply, Role, Sizes, Waits};
+use hashslot_core::node::{Profile, Version};
 use hashslot_core::words::{Time, quote_arg};
 
 use super::calls::{FAR, Tried};
 use super::likeness::{
-    Unlike, page, unless_drawn, unless_same, unless_same_dump, unless_same_groups,
+    Unlike, leaves, page, unless_drawn, unless_same, unless_same_dump, unless_same_groups,
 };
-use super::words::{Alike, likeness};
+use super::version::{is_listed, rows, run, same_code};
+use super::words::{Alike, likeness, list_all};
 use super::{Answer, Call, Connection, RealServer, call};
 
 /// How long a call may wait.
@@ -23,6 +25,7 @@ pub struct Pair {
     simulated: Keyspace,
     sizes: Sizes,
     protocol: Protocol,
+    version: Version,
     counts: Counts,
 }
 
@@ -47,7 +50,8 @@ impl Pair {
         // It looks so often in a second whether somebody has waited long enough.
         assert_eq!(real.call(&call("CONFIG SET hz 500")).reply, Reply::ok());
         let (simulated, sizes) = (Keyspace::new(), Sizes::USUAL);
-        Pair { real, simulated, sizes, protocol, counts: Counts::new() }
+        let version = server.version();
+        Pair { real, simulated, sizes, protocol, version, counts: Counts::new() }
     }
 
     /// Gives both servers the same settings of sizes: the real one as CONFIG SET takes them.
@@ -68,10 +72,11 @@ impl Pair {
 
     /// The answer of the simulated server alone; nothing ever comes for a call that waits.
     pub fn simulate(&mut self, call: &Call) -> Reply {
-        let mut context = context();
+        let mut context = context(self.version);
         context.sizes = self.sizes;
-        let outcome = data::execute(&mut self.simulated, &mut context, call);
-        if outcome.waits.is_some() { Waits::OVER } else { outcome.reply }
+        let outcome = run(self.version, &mut self.simulated, &mut context, call);
+        let reply = if outcome.waits.is_some() { Waits::OVER } else { outcome.reply };
+        reply.spelled_in(Profile::of(self.version).dialect)
     }
 
     /// What the simulated server has under a key, as DEBUG DIGEST-VALUE tells it.
@@ -136,10 +141,10 @@ impl Pair {
     }
 
     fn compare_tried(&mut self, Tried { call, options }: &Tried) -> Option<Unlike> {
-        if self.waits_long(call) {
+        if is_listed(self.version, call) || self.waits_long(call) || self.seeks_by_chance(call) {
             return None;
         }
-        let name = name_of(call);
+        let name = self.name_of(call);
         let alike = likeness(&name);
         if let Alike::Sorted = alike {
             // It takes every number for out of range if the last one was that anybody read. This
@@ -155,7 +160,8 @@ impl Pair {
             self.counts.entry(tried).or_default()[usize::from(real.reply.is_error())] += 1;
         }
         if real.reply.is_error() || simulated.is_error() {
-            return self.unless_equal(&real, &simulated);
+            let is_same = self.version != Version::default() && same_code(&real.reply, &simulated);
+            return if is_same { None } else { self.unless_equal(&real, &simulated) };
         }
         match alike {
             Alike::Exactly => self.unless_equal(&real, &simulated),
@@ -171,6 +177,8 @@ impl Pair {
             Alike::After(change) => {
                 unless_same(&change(&real.reply), &change(&self.as_heard(&simulated)))
             }
+            // In newer versions, some values have other forms in a payload.
+            Alike::Dumped if self.version != Version::default() => None,
             Alike::Dumped => unless_same_dump(&real.reply, &simulated),
             Alike::Moment(_) if is_far(&real.reply) => self.unless_equal(&real, &simulated),
             Alike::Moment(tolerance) | Alike::Near(tolerance) => {
@@ -194,10 +202,33 @@ impl Pair {
 
     /// Whether a call would wait for longer than a test can, as one does that a mistake was put in.
     fn waits_long(&self, call: &Call) -> bool {
-        let mut context = context();
-        let outcome = data::execute(&mut self.simulated.clone(), &mut context, call);
+        let mut context = context(self.version);
+        let outcome = run(self.version, &mut self.simulated.clone(), &mut context, call);
         let most = (context.now.millis() + WAIT_MS_MAX) as i64;
         outcome.waits.is_some_and(|waits| waits.until_ms.is_none_or(|until| until > most))
+    }
+
+    /// Whether a call looks for texts in a large sorted set where the scores differ. Nobody can
+    /// foresee which members a real server finds there.
+    fn seeks_by_chance(&self, call: &Call) -> bool {
+        let is_lex = |word: &Bytes| {
+            let word = word.to_ascii_lowercase();
+            word == b"bylex"
+                || word.starts_with(b"z") && word.ends_with(b"lex")
+                || word == b"zlexcount"
+        };
+        let is_mixed = |key: &Bytes| {
+            let value = self.simulated.get_stored(key);
+            let list = list_all("ZRANGE key 0 -1 WITHSCORES", key);
+            let mut context = context(self.version);
+            let is_large = value.is_some_and(|value| value.encoding() == "skiplist");
+            is_large && {
+                let all = run(self.version, &mut self.simulated.clone(), &mut context, &list).reply;
+                let scores = leaves(&all).into_iter().skip(1).step_by(2);
+                scores.collect::<BTreeSet<_>>().len() > 1
+            }
+        };
+        call.iter().any(is_lex) && call[1..].iter().take(2).any(is_mixed)
     }
 
     /// Whether a call of SORT leaves the members of a table in their order.
@@ -207,6 +238,15 @@ impl Pair {
             |two: &[Bytes]| two[0].eq_ignore_ascii_case(b"by") && !two[1].contains(&b'*');
         value.is_some_and(|value| value.encoding() == "hashtable")
             && call.windows(2).any(names_no_key)
+    }
+
+    /// The name of a call's command, as in the table.
+    fn name_of(&self, call: &Call) -> String {
+        let word = |place: usize| String::from_utf8_lossy(&call[place]).to_ascii_lowercase();
+        let names = rows(self.version).map(|row| row.name);
+        let below = (call.len() > 1).then(|| format!("{}|{}", word(0), word(1)));
+        let known = below.filter(|below| names.into_iter().any(|name| name == below));
+        known.unwrap_or_else(|| word(0))
     }
 
     /// A reply as a client reads it.
@@ -284,19 +324,11 @@ fn line(call: &Call) -> String {
 }
 
 /// That of a master, at the time of the real server.
-fn context() -> Context {
+fn context(version: Version) -> Context {
     let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH);
     let now = Time::from_micros(now.expect("it is after 1970").as_micros() as u64);
-    let mut context = Context::new(now, Role::Master);
+    let context = Context::new(now, Role::Master);
+    let mut context = context.with_dialect(Profile::of(version).dialect);
     context.databases = 1;
     context
-}
-
-/// The name of a call's command, as in the table.
-fn name_of(call: &Call) -> String {
-    let word = |place: usize| String::from_utf8_lossy(&call[place]).to_ascii_lowercase();
-    let names = data::rows().map(|row| row.name);
-    let below = (call.len() > 1).then(|| format!("{}|{}", word(0), word(1)));
-    let known = below.filter(|below| names.into_iter().any(|name| name == below));
-    known.unwrap_or_else(|| word(0))
 }

@@ -83,7 +83,7 @@ async fn the_list_of_lessons_shows_what_is_done_and_finds_words() {
     page.click("#lessons summary").await;
     page.click("#lessons a[href='lessons.html']").await;
     page.wait_for_text(".lessons li:first-child .state", "started").await;
-    page.wait_for_text("#progress", "0 of 27").await;
+    page.wait_for_text("#progress", &format!("0 of {}", hashslot_core::lab::SHELF.len())).await;
     for (screen, theme, name) in [
         (Screen::DESKTOP, Theme::Light, "the list of lessons"),
         (Screen::PHONE, Theme::Dark, "the list of lessons on a phone"),

@@ -15,8 +15,16 @@ const KEPT: &str = "return caches.keys()
     .then((found) => found.flat().map((it) => new URL(it.url).pathname).sort());";
 /// What the site has for others than the page: the helper itself, and where other labs are; and
 /// what is kept only once a page has needed it.
-const NOT_KEPT: [&str; 6] =
-    ["sw.js", "worlds.json", "whole.js", "whole_bg.wasm", "lessons.html", "lessons.js"];
+const NOT_KEPT: [&str; 8] = [
+    "sw.js",
+    "worlds.json",
+    "whole.js",
+    "whole_bg.wasm",
+    "study.js",
+    "study.css",
+    "lessons.html",
+    "lessons.js",
+];
 
 /// The addresses at which a build keeps its files, the texts of lessons among them.
 fn kept(build: &Build) -> Vec<String> {
@@ -68,6 +76,10 @@ async fn a_dead_server_is_said_and_a_newer_one_is_seen() {
         new.name()
     );
     page.wait_for_value(&kept).await;
+    // The new helper keeps its files before it has taken over from the old one.
+    let has_taken_over = "return navigator.serviceWorker.getRegistration().then((it) =>
+        !it.installing && !it.waiting && it.active.state === 'activated');";
+    page.wait_for_value(has_taken_over).await;
     let silent = server.hang();
     page.reload().await;
     assert_shows(&page, &new).await;

@@ -20,5 +20,6 @@ mod progress;
 mod questions;
 mod room;
 mod starts;
+mod study;
 mod texts;
 mod written;

@@ -1,4 +1,4 @@
-//! The ten questions of `docs/questions.md`, each answered in a real browser in at most three
+//! The twenty questions of `docs/questions.md`, each answered in a real browser in at most three
 //! actions.
 
 #![allow(clippy::unwrap_used)]
@@ -25,7 +25,7 @@ struct Question {
     answer: (&'static str, &'static str),
 }
 
-const QUESTIONS: [Question; 10] = [
+const QUESTIONS: [Question; 20] = [
     Question {
         asked: "Who thinks that 7001 is dead?",
         actions: &[Press("2")],
@@ -84,6 +84,56 @@ const QUESTIONS: [Question; 10] = [
         ],
         answer: (".lanes", "kill 7000 at"),
     },
+    Question {
+        asked: "Why is 7004 a master now?",
+        actions: &[Press("3"), Click("[aria-label='Why is 7004 in this state?']")],
+        answer: ("#because", "wins the election"),
+    },
+    Question {
+        asked: "Which nodes have my key?",
+        actions: &[Press("5")],
+        answer: (".copies", "7004 (owner)"),
+    },
+    Question {
+        asked: "How far behind its master is a replica?",
+        actions: &[Press("5")],
+        answer: (".streams", "link up"),
+    },
+    Question {
+        asked: "Which slots does 7004 have?",
+        actions: &[Press("4")],
+        answer: (".owners", "5461-10922"),
+    },
+    Question {
+        asked: "What did 7005 do?",
+        actions: &[Press("1"), Choose("[aria-label='Node or client']", "7005")],
+        answer: (".events .rows", "7005 marks 7001 as PFAIL"),
+    },
+    Question {
+        asked: "What have I done so far?",
+        actions: &[Press("1"), ClickText(".chip", "Your steps")],
+        answer: (".events .rows", "You: $ kill 7001"),
+    },
+    Question {
+        asked: "What happens if 7001 comes back?",
+        actions: &[Click(".node[data-port='7001']"), ClickText("[role=menuitem]", "Restart")],
+        answer: (".lanes", "restart 7001 at"),
+    },
+    Question {
+        asked: "What does a Redis command say here?",
+        actions: &[Press("`"), Type("#terminal-line", "7000> CLUSTER INFO\n")],
+        answer: ("#terminal-log", "cluster_state:ok"),
+    },
+    Question {
+        asked: "What would a real 7004 write to its log?",
+        actions: &[Press("`"), Type("#terminal-line", "$ log 7004\n")],
+        answer: ("#terminal-log", "Failover election won"),
+    },
+    Question {
+        asked: "How can I send this moment to somebody?",
+        actions: &[Press("s")],
+        answer: ("#share-sheet", "Copy"),
+    },
 ];
 
 async fn act(page: &Page, action: &Action) {
@@ -126,8 +176,18 @@ const PLAY: &str = "
     (commit ?? cont ?? (primary?.matches('input') ? null : primary))?.click();
     return null;";
 
+/// Ends the filters of the list of events.
+const SHOW_ALL: &str = "
+    document.querySelector('.chip')?.click();
+    const who = document.querySelector('.events select');
+    if (who) {
+        who.value = '';
+        who.dispatchEvent(new Event('change', { bubbles: true }));
+    }
+    return true;";
+
 #[tokio::test]
-async fn ten_questions_are_answered_in_three_actions_at_most() {
+async fn twenty_questions_are_answered_in_three_actions_at_most() {
     let Some(browser) = Browser::start().await else {
         return;
     };
@@ -146,7 +206,9 @@ async fn ten_questions_are_answered_in_three_actions_at_most() {
             act(&page, action).await;
         }
         page.wait_for_text(answer.0, answer.1).await;
-        // As before: the lesson's run, the world's eyes, nothing open.
+        // As before: the lesson's run, the world's eyes, nothing open, all events.
+        act(&page, &Press("\u{e00c}")).await;
+        page.evaluate(SHOW_ALL).await;
         act(&page, &Choose("#seen-by", "")).await;
         page.evaluate("document.querySelector('#back-to-lesson')?.click(); return true;").await;
         act(&page, &Press("\u{e00c}")).await;

@@ -13,13 +13,13 @@ use hashslot_tests::judges::{has_redis_cli, ports};
 const MASTERS: u16 = 3;
 
 /// A cluster of three masters at an address; it ends when this is dropped.
-struct Served {
+pub(super) struct Served {
     child: Child,
-    first_port: u16,
+    pub(super) first_port: u16,
 }
 
 impl Served {
-    fn start(options: &[&str]) -> Served {
+    pub(super) fn start(options: &[&str]) -> Served {
         let first_port = ports::take(MASTERS);
         let mut child = Command::new(binary())
             .args(["serve", "--redis", "--no-open", "--no-auth", "--port", "0", "--replicas", "0"])

@@ -16,10 +16,14 @@ use hashslot_tests::judges::program::{go, node, python};
 
 /// The first example in a language, alone in a folder.
 fn example(language: &str, file: &str) -> PathBuf {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/automated-tests.md");
+    example_of("automated-tests", language, file)
+}
+
+fn example_of(name: &str, language: &str, file: &str) -> PathBuf {
+    let path = format!("{}/../docs/{name}.md", env!("CARGO_MANIFEST_DIR"));
     let page = fs::read_to_string(path).unwrap();
     let (_, rest) = page.split_once(&format!("```{language}\n")).unwrap();
-    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("fixture-{language}"));
+    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}-{language}"));
     let _ = fs::remove_dir_all(&folder);
     fs::create_dir_all(&folder).unwrap();
     fs::write(folder.join(file), rest.split_once("```").unwrap().0).unwrap();
@@ -53,6 +57,13 @@ fn pytest(folder: &PathBuf) -> Option<Command> {
 #[test]
 fn a_test_in_python_kills_a_master() {
     let folder = example("python", "test_it.py");
+    let Some(mut command) = pytest(&folder) else { return };
+    passes(&mut command, "1 passed");
+}
+
+#[test]
+fn the_sentinel_client_of_python_follows_a_failover() {
+    let folder = example_of("sentinel", "python", "test_it.py");
     let Some(mut command) = pytest(&folder) else { return };
     passes(&mut command, "1 passed");
 }

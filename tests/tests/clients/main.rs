@@ -10,3 +10,4 @@ mod libraries;
 mod promises;
 mod redis_crate;
 mod redis_crate_async;
+mod tls;

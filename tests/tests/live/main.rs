@@ -7,4 +7,5 @@ mod check;
 mod lessons;
 mod processes;
 mod random;
+mod sentinel;
 mod transcripts;

@@ -7,6 +7,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use hashslot::live::{Cluster, Program, Row};
+use hashslot_core::node::Version;
 use hashslot_core::world::Setup;
 use hashslot_core::world::step::{Line, Port};
 use hashslot_tests::binary;
@@ -95,9 +96,10 @@ fn await_row(cluster: &mut Cluster, mut is_so: impl FnMut(&Row) -> bool) -> Row 
 
 #[test]
 fn a_missing_or_other_server_is_told_with_its_remedy() {
-    let missing = Program::at(Path::new("no-such-redis-server")).expect_err("it is not there");
+    let missing = Program::at(Path::new("no-such-redis-server"), Version::default())
+        .expect_err("it is not there");
     assert!(missing.to_string().contains("Install Redis 7.0"), "{missing}");
-    let other = Program::at(Path::new("echo")).expect_err("it is no server");
+    let other = Program::at(Path::new("echo"), Version::default()).expect_err("it is no server");
     assert!(other.to_string().contains("HASHSLOT_REDIS_SERVER"), "{other}");
 }
 

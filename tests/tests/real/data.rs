@@ -3,9 +3,11 @@
 use std::env;
 
 use hashslot_core::data::Protocol;
+use hashslot_core::node::Version;
 use hashslot_tests::real::RealServer;
 use hashslot_tests::real::calls::Calls;
 use hashslot_tests::real::pair::{Counts, Pair};
+use hashslot_tests::real::version::is_listed;
 
 use super::call;
 
@@ -13,11 +15,12 @@ use super::call;
 const CALLS: u64 = 50_000;
 const CALLS_PER_SEED: u64 = 10_000;
 /// Scripts for what calls at random seldom come upon.
-const CORNERS: [&[&str]; 5] = [
+const CORNERS: [&[&str]; 6] = [
     &["XADD s * f v", "XADD s MAXLEN ~ 1 * f w", "XRANGE s - +", "XADD s 1 f v", "XINFO STREAM s"],
     &["SET k v PXAT 1", "SET l v", "SCAN 0 TYPE none", "DBSIZE", "SCAN 0 TYPE none"],
     &["SET k v PXAT 1", "DBSIZE", "KEYS *", "DBSIZE", "TYPE k", "DBSIZE"],
     &["SET k v PXAT 9999999998499", "EXPIRETIME k", "PEXPIREAT k 9999999998500", "EXPIRETIME k"],
+    &["ZADD z 0.1 a 1e300 b", "ZSCAN z 0", "SORT z ALPHA", "ZSCAN z 0"],
     &["SET \"\" v", "KEYS *", "KEYS **", "SCAN 0 MATCH *", "SCAN 0 MATCH **"],
 ];
 
@@ -30,14 +33,21 @@ fn seeds() -> impl Iterator<Item = (u64, Protocol)> {
 }
 
 /// `CALLS=list,sort SEED=7 COUNT=100000 RESP=3` compares the commands of a group and another one
-/// for longer.
+/// for longer; `PROFILE=valkey-9` compares with one server only.
 #[test]
 fn data_commands_answer_as_on_the_real_server() {
-    let Some(server) = RealServer::start_alone() else { return };
+    let named = env::var("PROFILE").ok();
+    let is_meant = |version: &Version| named.as_ref().is_none_or(|named| named == version.name());
+    Version::ALL.into_iter().filter(is_meant).for_each(compare);
+}
+
+fn compare(version: Version) {
+    let Some(server) = RealServer::start_alone_of(version) else { return };
+    println!("{version}");
     if let Ok(named) = env::var("CALLS") {
         let number = |name| env::var(name).ok().and_then(|text| text.parse().ok());
         let named: Vec<&str> = named.split(',').collect();
-        let mut calls = Calls::new(number("SEED").unwrap_or(1), &named);
+        let mut calls = Calls::of(version, number("SEED").unwrap_or(1), &named);
         let script = calls.script(number("COUNT").unwrap_or(20_000) as usize);
         let protocol = if number("RESP") == Some(3) { Protocol::Resp3 } else { Protocol::Resp2 };
         let mut pair = Pair::new(&server, protocol);
@@ -50,19 +60,31 @@ fn data_commands_answer_as_on_the_real_server() {
         Pair::new(&server, Protocol::Resp2).assert_same(script, "a corner");
     }
     let mut counts = Counts::new();
-    for (seed, protocol) in seeds() {
+    let calls = Calls::of(version, 1, &[]);
+    let names = calls.options().map(|(name, _)| name.replace('|', " "));
+    let wrong = names.flat_map(|name| [call(&name).into(), call(&format!("{name} ? ?")).into()]);
+    let mut pair = Pair::new(&server, Protocol::Resp2);
+    pair.assert_same(wrong.collect(), "with too few words, and with senseless ones");
+    counts.extend(counts_of(&calls, pair.counts()));
+    let mut compare = |seed, protocol, named: &[&str], len: u64| {
         let mut pair = Pair::new(&server, protocol);
-        let mut calls = Calls::new(seed, &[]);
-        pair.assert_same(calls.script(CALLS_PER_SEED as usize), &format!("seed {seed}"));
+        let mut calls = Calls::of(version, seed, named);
+        pair.assert_same(calls.script(len as usize), &format!("{version}, {named:?}, seed {seed}"));
         for (tried, [successes, errors]) in counts_of(&calls, pair.counts()) {
             let total = counts.entry(tried).or_default();
             *total = [total[0] + successes, total[1] + errors];
         }
+    };
+    for (seed, protocol) in seeds() {
+        compare(seed, protocol, &[], CALLS_PER_SEED);
     }
+    // They are rare among the others, or there would be no keys.
+    compare(1, Protocol::Resp2, &["flushall", "flushdb"], 100);
     print_counts(&counts);
     // Options are told after a space. Some commands fail for no reason that has to do with them.
     let is_untried = |(name, [successes, errors]): &(&String, &[u32; 2])| {
-        *successes == 0 || *errors == 0 && !name.contains(' ')
+        let is_compared = !is_listed(version, &call(&name.replace('|', " ")));
+        is_compared && (*successes == 0 || *errors == 0 && !name.contains(' '))
     };
     let untried: Vec<_> = counts.iter().filter(is_untried).collect();
     assert!(untried.is_empty(), "never succeeded, or never failed: {untried:?}");

@@ -30,6 +30,17 @@ fn equal_sides_end_with_0() {
 }
 
 #[test]
+fn ids_of_shards_are_no_difference_on_another_server() {
+    let Some(_) = program() else { return };
+    let lesson = source(ONE, &["7000> SET k v", "OK", "$ run 200ms"]);
+    let lesson = lesson.replace("redis: \"7.0\"", "valkey: \"9\"");
+    let output = replay(&folder("other-server"), &lesson, &[]);
+    let shown = text(&[&output.stdout[..], &output.stderr].concat());
+    assert_eq!(code(&output), 0, "{shown}");
+    assert!(shown.contains("is not Valkey 9"), "{shown}");
+}
+
+#[test]
 fn a_difference_ends_with_1_and_is_told_in_every_form() {
     let Some(_) = program() else { return };
     let folder = folder("different");

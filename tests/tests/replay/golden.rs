@@ -1,7 +1,8 @@
 //! Golden scripts on real processes: each is played as the lesson that it is, on a real cluster and
 //! on simulated ones.
 //!
-//! As many as `HASHSLOT_SCRIPTS` says, evenly chosen; `make soak` plays all. Several are played at
+//! As many as `HASHSLOT_SCRIPTS` says, evenly chosen, of those whose path contains `SCRIPT`;
+//! `make soak` plays all. Several are played at
 //! once, and real nodes may then be late; one that differs is played again when the others have
 //! ended, and has to be equal then. One that asks for what no
 //! real node can be made to do (a forced draw, a clock) is played, but not judged. Some differ
@@ -15,13 +16,15 @@ use std::path::Path;
 use std::sync::Mutex;
 use std::thread;
 
+use hashslot_core::lesson::Lesson;
+use hashslot_core::node::Version;
 use hashslot_core::world::step::{Line, Step};
 use hashslot_digest::as_lesson;
-use hashslot_tests::live::{can_cut, program};
+use hashslot_tests::live::{can_cut, program_of};
 use hashslot_tests::scripts::{Found, scripts};
 use serde_json::Value;
 
-use super::common::{folder, replay, text};
+use super::common::{command, folder, text};
 
 /// As many are played if nothing is said.
 const BY_DEFAULT: usize = 8;
@@ -52,7 +55,12 @@ fn count(all: usize) -> usize {
 fn play(found: &Found) -> Value {
     let name = found.name.replace('/', "-").replace(".txt", "");
     let folder = folder(&format!("golden-{name}"));
-    let output = replay(&folder, &as_lesson(&found.source), &["--report", "json"]);
+    let lesson = as_lesson(&found.source);
+    let front = Lesson::parse(&found.name, &lesson).expect("every script is a lesson").front;
+    let server = program_of(front.version).expect("it was asked for before");
+    let mut command = command(&folder, &lesson, &["--report", "json"]);
+    let output = command.env("HASHSLOT_REDIS_SERVER", server.path()).output();
+    let output = output.expect("the binary runs");
     let json = text(&output.stdout);
     serde_json::from_str(&json).unwrap_or_else(|_| panic!("{name}: {}", text(&output.stderr)))
 }
@@ -85,11 +93,14 @@ fn still_differs(found: &Found) -> Option<String> {
 
 #[test]
 fn golden_scripts_are_equal_on_processes_unless_a_reason_is_listed() {
-    if program().is_none() || !can_cut() {
+    if Version::ALL.into_iter().any(|version| program_of(version).is_none()) || !can_cut() {
         return;
     }
     let excused = excused();
-    let may_be_played = |found: &Found| !excused.contains(&found.name) && !names_strangers(found);
+    let wanted = std::env::var("SCRIPT").unwrap_or_default();
+    let may_be_played = |found: &Found| {
+        found.name.contains(&wanted) && !excused.contains(&found.name) && !names_strangers(found)
+    };
     let played: Vec<Found> = scripts().into_iter().filter(may_be_played).collect();
     let count = count(played.len());
     let waiting = Mutex::new((0..count).map(|place| &played[place * played.len() / count]));

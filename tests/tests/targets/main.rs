@@ -2,6 +2,7 @@
 
 #![cfg(unix)]
 
+mod export;
 mod faults;
 mod leftovers;
 mod lessons;

@@ -30,6 +30,7 @@ use crate::wire;
 use page::PageEnd;
 use socket::SocketEnd;
 use worker::WorkerEnd;
+pub use worker::worker_of;
 
 /// Said to whoever asks a server that is not there.
 const AWAY: &str = "The server does not answer, so nothing was done. The page keeps trying.";

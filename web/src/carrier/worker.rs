@@ -83,11 +83,16 @@ fn hear_errors(worker: &Worker, line: &Behind) -> EventListener {
 /// A worker, whose first message is the module that the page compiled; the whole build has one of
 /// its own, which it brings itself.
 fn open_worker(build: Build) -> Option<Worker> {
-    let options = WorkerOptions::new();
-    options.set_type(WorkerType::Module);
-    let version = document().document_element()?.get_attribute("data-build")?;
-    let worker = Worker::new_with_options(&format!("worker.js?{version}"), &options).ok()?;
+    let worker = worker_of("worker.js")?;
     let module = if build == Build::Small { wasm_bindgen::module() } else { JsValue::NULL };
     worker.post_message(&module).expect_throw("a compiled module can be posted");
     Some(worker)
+}
+
+/// A worker that runs a script of this build, unless the browser allows none.
+pub fn worker_of(script: &str) -> Option<Worker> {
+    let options = WorkerOptions::new();
+    options.set_type(WorkerType::Module);
+    let version = document().document_element()?.get_attribute("data-build")?;
+    Worker::new_with_options(&format!("{script}?{version}"), &options).ok()
 }

@@ -5,19 +5,22 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use hashslot_core::lesson::{Block, Node};
+use hashslot_core::node::Version;
 use hashslot_core::view::Traffic;
+use hashslot_core::words::Span;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 use super::chosen;
+use super::study_button::study_button;
 use super::world_switch::WorldSwitch;
 use crate::asker::{Asker, use_asker};
 use crate::files;
 use crate::lab::{Ask, Lesson, Shelved, Shown};
 use crate::memory::{Progress, own_lessons};
 use crate::model::{Action, Arrival, Sheet};
-use crate::places::start_again;
+use crate::places::{open_file, start_again};
 use crate::worlds::{Offer, World, Worlds};
 
 #[derive(Properties, PartialEq)]
@@ -56,11 +59,13 @@ pub fn Header(props: &Props) -> Html {
                 <Glasses seen_by={shown.stage.seen_by} traffic={shown.traffic}
                     ports={Rc::new(shown.ports.clone())} />
             }
-            <Menu lessons={props.lessons.clone()} open={props.open.clone()}
+            <Menu lesson={props.lesson.clone()} lessons={props.lessons.clone()}
+                open={props.open.clone()}
                 arrival={props.arrival.clone()} worlds={props.worlds.clone()}
                 key={props.open.as_deref().unwrap_or_default().to_owned()} />
             <div class="tools">
                 { terminal(&asker) }
+                { study_button(&asker, props.shown.as_ref().map_or(Span::ZERO, |it| it.elapsed)) }
                 { tool(&asker, "share", "Share", "Share (s)", Sheet::Share) }
                 { tool(&asker, "keys", "?", "Keys (?)", Sheet::Keys) }
             </div>
@@ -173,6 +178,7 @@ const TRAFFICS: [(&str, Traffic); 3] =
 
 #[derive(Properties, PartialEq)]
 struct MenuProps {
+    lesson: Option<Arc<Lesson>>,
     lessons: Rc<Vec<Shelved>>,
     open: Option<AttrValue>,
     arrival: Arrival,
@@ -237,6 +243,8 @@ fn Menu(props: &MenuProps) -> Html {
 
 /// From where the open lesson, and the whole course, begin again.
 fn beginnings(props: &MenuProps) -> Html {
+    // A run that was opened has no file, and keeps its server.
+    let lesson = props.lesson.as_ref().filter(|lesson| !lesson.file.is_empty());
     let (page, arrival) = (props.worlds.page.clone(), props.arrival.clone());
     let on_lesson = move |_: MouseEvent| {
         close_menu();
@@ -255,7 +263,28 @@ fn beginnings(props: &MenuProps) -> Html {
             <button id="course" type="button" onclick={on_course}>
                 { "Start the course again ..." }
             </button>
+            if let Some(lesson) = lesson { { servers(lesson, &props.worlds.page) } }
         </li>
+    }
+}
+
+/// Whose rules the nodes follow; another server plays the lesson from its beginning.
+fn servers(lesson: &Arc<Lesson>, page: &Asker) -> Html {
+    let (lesson, page) = (lesson.clone(), page.clone());
+    let version = lesson.front.version;
+    let on_choice = move |event: Event| {
+        let Some(Ok(version)) = chosen(&event).map(|name| name.parse()) else { return };
+        close_menu();
+        open_file(lesson.file.clone(), lesson.source_for(version), &page);
+    };
+    let option = |one: Version| {
+        html! { <option selected={one == version}>{ one.title() }</option> }
+    };
+    html! {
+        <label>
+            { "Rules of " }
+            <select id="server" onchange={on_choice}>{ for Version::ALL.map(option) }</select>
+        </label>
     }
 }
 

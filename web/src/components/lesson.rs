@@ -249,11 +249,13 @@ fn use_focus_on_primary(step: Option<(usize, RunnerAsk)>) {
     });
 }
 
-/// Whoever leaves the lesson sees that it waits, and whose stage is behind it, that.
+/// Brings into view that the lesson waits, or that the stage is behind it. The play stops by itself
+/// at any moment, and a question must not move away under the pointer then.
 #[hook]
 fn use_sight_of_notice(is_away: bool, is_behind: bool) {
     use_effect_with((is_away, is_behind), |_| {
-        let notice = element(".lesson .away, .lesson .behind");
+        let is_answering = element(".lesson form.card:hover input:enabled").is_some();
+        let notice = element(".lesson .away, .lesson .behind").filter(|_| !is_answering);
         notice.iter().for_each(|it| scroll_to(it, ScrollLogicalPosition::Nearest));
     });
 }

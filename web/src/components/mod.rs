@@ -22,6 +22,7 @@ pub mod share;
 mod sheet;
 mod speed;
 pub mod stage;
+mod study_button;
 pub mod terminal;
 pub mod timeline;
 mod track;

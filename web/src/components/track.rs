@@ -143,11 +143,13 @@ fn legend(marks: &[Mark]) -> Vec<Html> {
     moments.into_iter().map(entry).collect()
 }
 
-fn meaning(moment: Moment) -> &'static str {
+pub fn meaning(moment: Moment) -> &'static str {
     match moment {
         Moment::Step => "your\u{a0}step",
         Moment::Pfail => "PFAIL",
         Moment::Fail => "FAIL",
+        Moment::Sdown => "SDOWN",
+        Moment::Odown => "ODOWN",
         Moment::Down => "down",
         Moment::Up => "serves\u{a0}again",
         Moment::Scheduled => "waits\u{a0}to\u{a0}ask",
@@ -156,6 +158,9 @@ fn meaning(moment: Moment) -> &'static str {
         Moment::Refused => "no\u{a0}vote",
         Moment::Won => "new\u{a0}master",
         Moment::Lost => "write\u{a0}lost",
+        Moment::TwoMasters => "two\u{a0}masters",
+        Moment::Stale => "stale\u{a0}read",
+        Moment::LockedTwice => "lock\u{a0}held\u{a0}twice",
     }
 }
 

@@ -10,6 +10,7 @@ use hashslot_core::node::Profile;
 use serde::Serialize;
 
 use super::difference::{Difference, differences};
+use super::look::SHARD_IDS;
 use super::recording::Recording;
 use super::{Plan, SEEDS, Taken};
 pub use html::page;
@@ -75,7 +76,11 @@ impl Report {
         simulated: &[Recording],
         profile: &Profile,
     ) -> Report {
-        let all = differences(real, simulated, profile, plan.leaves_out);
+        let mut leaves_out = plan.leaves_out.to_vec();
+        if !profile.version.includes(&plan.against.version) {
+            leaves_out.push(SHARD_IDS);
+        }
+        let all = differences(real, simulated, profile, &leaves_out);
         let (explained, differences): (Vec<_>, Vec<_>) =
             all.into_iter().partition(|one| one.is_explained);
         let not_done: Vec<NotDone> = real.steps.iter().filter_map(NotDone::of).collect();

@@ -13,7 +13,6 @@ use std::time::{Duration, Instant};
 use bollard::query_parameters::{
     InspectContainerOptions, KillContainerOptionsBuilder, RemoveContainerOptionsBuilder,
 };
-use bytes::Bytes;
 use hashslot_core::data::Reply;
 use hashslot_core::words::Span;
 use hashslot_core::world::step::{Data, MessageKind, Port};
@@ -21,7 +20,7 @@ use tokio::task::JoinSet;
 
 use super::engine::{Docker, said};
 use super::network::{NODES_MAX, Network};
-use super::pair::{Pair, SETTINGS, Yard};
+use super::pair::{Pair, SETTINGS, Start, Yard};
 use super::sweep::remove_run;
 use super::{archive, interrupt, namespace};
 use crate::live::call::Connection;
@@ -172,10 +171,11 @@ impl Containers {
         }
     }
 
-    fn settings(&self, port: Port) -> Result<Bytes, Trouble> {
+    fn settings(&self, port: Port) -> Result<Start, Trouble> {
         let all = settings::of_a_node(port, &self.options).into_iter();
         let text: String = all.map(|(name, value)| format!("{name} {value}\n")).collect();
         archive::of_one(SETTINGS, &text)
+            .map(|files| Start { files, flags: settings::flags(port, &self.options) })
             .map_err(|error| Trouble::new(format!("redis.conf cannot be packed: {error}")))
     }
 

@@ -29,6 +29,13 @@ const SERVER: &str = "redis-server";
 const PATIENCE: Duration = Duration::from_secs(10);
 pub const SETTINGS: &str = "redis.conf";
 
+/// What a server starts with.
+pub struct Start {
+    /// An archive with its redis.conf.
+    pub files: Bytes,
+    pub flags: &'static [&'static str],
+}
+
 /// Where and how the nodes of one cluster are made.
 #[derive(Clone)]
 pub struct Yard {
@@ -76,7 +83,7 @@ impl Yard {
     }
 
     /// Makes and starts both containers.
-    pub async fn raise(self, port: Port, ip: Ipv4Addr, settings: Bytes) -> Result<Pair, Trouble> {
+    pub async fn raise(self, port: Port, ip: Ipv4Addr, start: Start) -> Result<Pair, Trouble> {
         let holder = self.create(&format!("redis-{port}-address"), self.holder(port, ip)).await?;
         self.start(&holder).await?;
         let door = match self.door(&holder, port, ip).await {
@@ -84,7 +91,7 @@ impl Yard {
             Err(trouble) => return Err(self.reason(&holder, trouble).await),
         };
         let started = async {
-            let node = self.make_node(port, &holder, settings).await?;
+            let node = self.make_node(port, &holder, start).await?;
             self.start(&node).await?;
             Ok(node)
         };
@@ -99,10 +106,10 @@ impl Yard {
         &self,
         port: Port,
         holder: &str,
-        files: Bytes,
+        start: Start,
     ) -> Result<String, Trouble> {
-        let node = self.create(&format!("redis-{port}"), self.node(holder)).await?;
-        archive::hand_in(&self.api, &node, files).await?;
+        let node = self.create(&format!("redis-{port}"), self.node(holder, start.flags)).await?;
+        archive::hand_in(&self.api, &node, start.files).await?;
         Ok(node)
     }
 
@@ -196,10 +203,11 @@ impl Yard {
         }
     }
 
-    fn node(&self, holder: &str) -> ContainerCreateBody {
+    fn node(&self, holder: &str, flags: &[&str]) -> ContainerCreateBody {
         let mode = Some(format!("container:{holder}"));
+        let flags = flags.iter().map(|&flag| flag.to_owned());
         ContainerCreateBody {
-            cmd: Some(vec![format!("{FOLDER}/{SETTINGS}")]),
+            cmd: Some([format!("{FOLDER}/{SETTINGS}")].into_iter().chain(flags).collect()),
             host_config: Some(HostConfig { network_mode: mode, ..self.host() }),
             ..self.body()
         }

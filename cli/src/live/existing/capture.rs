@@ -18,6 +18,7 @@ use super::fresh::wait_until_listed;
 use super::login::Login;
 use crate::live::call::Connection;
 use crate::live::{Endpoint, Row, Topology, Trouble};
+use hashslot_core::study::deploy::shape::{Known, seats};
 
 /// How long a node may take to answer.
 pub const PATIENCE: Duration = Duration::from_secs(2);
@@ -139,9 +140,11 @@ impl Captured {
         };
         let fewest = masters.iter().map(replicas_of).min().unwrap_or(0);
         let fits = stage.empty == 0
+            && stage.sentinels == 0
             && masters.len() == usize::from(stage.masters)
             && fewest >= usize::from(stage.replicas);
         let wanted = match stage.empty {
+            0 if stage.sentinels > 0 => "Sentinels".to_owned(),
             0 => format!("{} masters with {} replicas each", stage.masters, stage.replicas),
             empty => format!("{empty} nodes that know no other node"),
         };
@@ -172,23 +175,17 @@ fn members(at: SocketAddr, view: Topology, prefers: Prefers) -> Result<Vec<Membe
             row.address
         )));
     }
-    let first_slot = |row: &Row| row.slots.iter().map(|range| range.first.number()).min();
-    let mut masters: Vec<&Row> = view.rows.iter().filter(|row| !row.slots.is_empty()).collect();
-    masters.sort_by_key(|row| first_slot(row));
-    let master_of = |row: &Row| masters.iter().position(|one| Some(one.id) == row.master);
-    let mut followers: Vec<Vec<&Row>> = vec![Vec::new(); masters.len()];
-    let mut others: Vec<&Row> = Vec::new();
-    for row in view.rows.iter().filter(|row| row.slots.is_empty()) {
-        match master_of(row) {
-            Some(master) => followers[master].push(row),
-            None => others.push(row),
-        }
-    }
-    followers.iter_mut().for_each(|rows| rows.sort_by_key(|row| row.id));
-    let deepest = followers.iter().map(Vec::len).max().unwrap_or(0);
-    let ranked = (0..deepest).flat_map(|rank| followers.iter().filter_map(move |f| f.get(rank)));
-    let rows = masters.iter().chain(ranked).chain(others.iter()).enumerate();
-    rows.map(|(index, row)| member(index, row, master_of(row), (at.ip(), prefers))).collect()
+    let known = |row: &Row| Known {
+        id: row.id,
+        master: row.master,
+        slots: row.slots.clone(),
+        has_failed: false,
+    };
+    let known: Vec<Known> = view.rows.iter().map(known).collect();
+    let seats = seats(&known).into_iter().enumerate();
+    seats
+        .map(|(index, seat)| member(index, &view.rows[seat.known], seat.master, (at.ip(), prefers)))
+        .collect()
 }
 
 fn member(

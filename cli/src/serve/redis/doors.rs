@@ -20,10 +20,12 @@ use hashslot_core::world::step::Port;
 use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 use tokio::task::{JoinHandle, spawn_local};
+use tokio_rustls::TlsAcceptor;
 
 use super::hub::Hub;
 use super::limits::{BACKLOG, KEEPALIVE_SECONDS, TOO_MANY, peers_max};
 use super::peer::{Buffer, Peer};
+use super::wire::Wire;
 
 /// After a connection could not be accepted: there are no descriptors left.
 const REST: Duration = Duration::from_millis(50);
@@ -37,17 +39,19 @@ enum Door {
 }
 
 /// Where the nodes are for clients.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone)]
 pub struct Whereabouts {
     /// The address of the listeners.
     pub bind: IpAddr,
     /// The address by which all clients are told of the nodes, if it was chosen.
     pub announced: Option<IpAddr>,
+    /// With which certificates they speak TLS, if they do.
+    pub tls: Option<TlsAcceptor>,
 }
 
 impl Whereabouts {
     /// By which host a client is told of the nodes; nothing if by the one that they know.
-    fn host_for(self, socket: &TcpStream) -> Option<IpAddr> {
+    fn host_for(&self, socket: &TcpStream) -> Option<IpAddr> {
         let reached = || Some(socket.local_addr().ok()?.ip().to_canonical());
         self.announced.or_else(reached).filter(|&host| host != Ipv4Addr::LOCALHOST)
     }
@@ -123,7 +127,7 @@ impl Doors {
     fn open(&self, port: Port, listener: TcpListener) -> io::Result<Door> {
         let listener = tokio::net::TcpListener::from_std(listener)?;
         let (hub, buffer) = (self.hub.clone(), self.buffer.clone());
-        Ok(Door::Open(spawn_local(accept(listener, (port, self.place), hub, buffer))))
+        Ok(Door::Open(spawn_local(accept(listener, (port, self.place.clone()), hub, buffer))))
     }
 }
 
@@ -160,7 +164,8 @@ async fn accept(
                 // Without it answers are late, and right.
                 let _ = socket.set_nodelay(true);
                 let host = place.host_for(&socket);
-                spawn_local(Peer::new(socket, (port, host), hub.clone(), buffer.clone()));
+                let wire = Wire::new(socket, place.tls.as_ref());
+                spawn_local(Peer::new(wire, (port, host), hub.clone(), buffer.clone()));
             }
             Err(_) => tokio::time::sleep(REST).await,
         }

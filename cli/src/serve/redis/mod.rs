@@ -10,7 +10,8 @@
 //! them is a channel (`control`), over which go requests one way and copies of the session back.
 //!
 //! - `hub`: where sockets and the world meet; `clock`: which moment it is; `mailbox`: what waits;
-//! - `peer`: one socket; `doors`: the listeners; `thread`: what runs them and lets time pass;
+//! - `peer`: one client; `wire`: its socket, with TLS or without; `doors`: the listeners;
+//!   `thread`: what runs them and lets time pass;
 //! - `record`: all that came from outside, as a file; `limits`: what a peer may cost;
 //! - `status`: how the server is doing; `settings`: what can be chosen on the command line.
 
@@ -26,6 +27,7 @@ mod settings;
 mod start;
 pub mod status;
 mod thread;
+mod wire;
 
 pub use settings::{RedisArgs, speed_percent};
 pub use start::{Served, start};

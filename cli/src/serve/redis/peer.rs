@@ -9,29 +9,29 @@
 
 use std::cell::RefCell;
 use std::future::Future;
-use std::io::{self, IoSlice};
+use std::io;
 use std::net::IpAddr;
 use std::pin::Pin;
 use std::rc::Rc;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use bytes::Bytes;
 use hashslot_core::words::ConnId;
 use hashslot_core::world::step::Port;
-use tokio::io::{AsyncRead, ReadBuf};
-use tokio::net::TcpStream;
+use tokio::io::ReadBuf;
 
 use super::hub::Hub;
 use super::limits::READS_IN_A_ROW;
 use super::mailbox::{Line, Mailbox, Reading};
+use super::wire::Wire;
 
 /// What all peers read into.
 pub type Buffer = Rc<RefCell<Vec<u8>>>;
 
 /// One client.
 pub struct Peer {
-    socket: TcpStream,
+    wire: Wire,
     hub: Rc<RefCell<Hub>>,
     buffer: Buffer,
     mailbox: Rc<Mailbox>,
@@ -44,23 +44,24 @@ pub struct Peer {
 
 impl Peer {
     pub fn new(
-        socket: TcpStream,
+        wire: Wire,
         (to, host): (Port, Option<IpAddr>),
         hub: Rc<RefCell<Hub>>,
         buffer: Buffer,
     ) -> Peer {
         hub.borrow_mut().admit();
         let mailbox = Rc::new(Mailbox::new());
-        Peer { socket, hub, buffer, mailbox, to, host, conn: None }
+        Peer { wire, hub, buffer, mailbox, to, host, conn: None }
     }
 
     /// Does what can be done now. Ready when the connection is over.
     fn turn(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        ready!(self.wire.greet(context))?;
         for _ in 0..READS_IN_A_ROW {
-            self.write(context)?;
+            let is_sent = self.write(context)?.is_ready();
             match self.mailbox.line() {
                 Line::Refused | Line::Overflown => return Poll::Ready(self.reset()),
-                Line::Closed if self.mailbox.bytes() == 0 => return Poll::Ready(Ok(())),
+                Line::Closed if is_sent => return Poll::Ready(Ok(())),
                 Line::Closed => return Poll::Pending,
                 Line::Opening if self.conn.is_some() => return Poll::Pending,
                 Line::Opening => {
@@ -89,7 +90,7 @@ impl Peer {
     fn read(&mut self, context: &mut Context<'_>) -> io::Result<Poll<bool>> {
         let mut buffer = self.buffer.borrow_mut();
         let mut into = ReadBuf::new(&mut buffer);
-        match Pin::new(&mut self.socket).poll_read(context, &mut into)? {
+        match self.wire.read(context, &mut into)? {
             Poll::Pending => Ok(Poll::Pending),
             Poll::Ready(()) if into.filled().is_empty() => Ok(Poll::Ready(false)),
             Poll::Ready(()) => {
@@ -102,31 +103,31 @@ impl Peer {
         }
     }
 
-    /// Writes what waits, as far as the socket takes it.
-    fn write(&mut self, context: &mut Context<'_>) -> io::Result<()> {
+    /// Writes what waits, as far as the socket takes it. Ready when all is sent.
+    fn write(&mut self, context: &mut Context<'_>) -> io::Result<Poll<()>> {
         while self.mailbox.bytes() > 0 {
-            let write = |slices: &[IoSlice<'_>]| match slices {
-                // The kernel does this one faster.
-                [one] => self.socket.try_write(one),
-                several => self.socket.try_write_vectored(several),
-            };
-            match self.mailbox.write(write) {
+            let wire = &mut self.wire;
+            match self.mailbox.write(|slices| wire.write(context, slices)) {
                 Ok(0) => return Err(io::ErrorKind::WriteZero.into()),
                 Ok(taken) => self.hub.borrow_mut().sent(taken),
                 Err(error) if error.kind() == io::ErrorKind::WouldBlock => {
-                    if self.socket.poll_write_ready(context)?.is_pending() {
-                        return Ok(());
-                    }
+                    return Ok(Poll::Pending);
                 }
                 Err(error) => return Err(error),
             }
         }
-        Ok(())
+        match self.wire.flush(context) {
+            Poll::Ready(flushed) => flushed.map(Poll::Ready),
+            Poll::Pending => Ok(Poll::Pending),
+        }
     }
 
     /// Ends the connection at once; what was not sent is not.
     fn reset(&mut self) -> io::Result<()> {
-        socket2::SockRef::from(&self.socket).set_linger(Some(Duration::ZERO))
+        match self.wire.socket() {
+            Some(socket) => socket2::SockRef::from(socket).set_linger(Some(Duration::ZERO)),
+            None => Ok(()),
+        }
     }
 }
 

@@ -7,15 +7,19 @@ use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum, ValueHint};
-use hashslot_core::node::Switch;
+use hashslot_core::node::{Switch, Version};
 use hashslot_core::words::Span;
 use hashslot_core::world::paths::Delay;
+use hashslot_core::world::sentinels::COUNT_MAX;
 use hashslot_core::world::{Level, Setup};
+use tokio_rustls::TlsAcceptor;
 
 use super::clock;
+use super::wire::acceptor;
+use crate::certificates::{Certificates, KEY, NODE};
 use crate::failure::Failure;
 use crate::file::first_line;
-use crate::overwritten;
+use crate::{overwritten, profile};
 
 /// How long a packet takes between two processes of one machine.
 const LOOPBACK: Delay = Delay { latency: Span::from_micros(50), jitter: Span::from_micros(50) };
@@ -54,6 +58,15 @@ pub struct RedisArgs {
     #[arg(conflicts_with_all = ["masters", "replicas", "standalone", "empty"])]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=1000))]
     servers: Option<u16>,
+    /// One master with its replicas and this many Sentinels, in place of a cluster
+    #[arg(long, value_name = "N", requires = "redis")]
+    #[arg(conflicts_with_all = ["masters", "standalone", "empty", "servers"])]
+    #[arg(value_parser = clap::value_parser!(u16).range(1..=i64::from(COUNT_MAX)))]
+    sentinels: Option<u16>,
+    /// Whose rules the nodes follow
+    #[arg(long, value_name = "SERVER", default_value = "redis-7.0", requires = "redis")]
+    #[arg(value_parser = profile::parser())]
+    profile: Version,
     /// The port of the first node; the others have the next ones [default: 7000, or with
     /// --ready-json any free ones]
     #[arg(long, value_name = "PORT", requires = "redis")]
@@ -95,6 +108,9 @@ pub struct RedisArgs {
     /// The host that nodes give to clients [default: the one that each client has used]
     #[arg(long, value_name = "HOST", requires = "redis")]
     announce: Option<String>,
+    /// Speak TLS with the certificates of this folder; they are made if there are none
+    #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath, requires = "redis")]
+    pub tls: Option<PathBuf>,
     /// A setting of every node, as in CONFIG SET
     #[arg(long = "set", value_name = "NAME=VALUE", requires = "redis", value_parser = pair)]
     settings: Vec<(String, String)>,
@@ -164,7 +180,7 @@ impl RedisArgs {
         let first = self.first_port()?;
         let (masters, replicas, empty) = self.shape();
         let nodes = u32::from(masters) * (1 + u32::from(replicas)) + u32::from(empty);
-        let last = u32::from(first) + nodes - 1;
+        let last = u32::from(first) + nodes + u32::from(self.sentinels.unwrap_or(0)) - 1;
         Some(first..=u16::try_from(last).unwrap_or(u16::MAX))
     }
 
@@ -174,6 +190,7 @@ impl RedisArgs {
             (Some(servers), ..) => (0, 0, servers),
             (None, true, _) => (0, 0, self.nodes.unwrap_or(EMPTY_NODES)),
             (None, false, true) => (1, 0, 0),
+            (None, false, false) if self.sentinels.is_some() => (1, self.replicas, 0),
             (None, false, false) => (self.masters, self.replicas, 0),
         }
     }
@@ -202,6 +219,24 @@ impl RedisArgs {
         self.announce.as_deref()?.parse().ok()
     }
 
+    /// What the nodes need to speak TLS, if they are to.
+    pub fn acceptor(&self, bind: IpAddr) -> Result<Option<TlsAcceptor>, Failure> {
+        let Some(folder) = &self.tls else { return Ok(None) };
+        let usual = ["localhost", "127.0.0.1", "::1"].map(str::to_owned);
+        let names = usual.into_iter().chain([bind.to_string()]).chain(self.announce.clone());
+        let names: Vec<String> = names.collect();
+        let shown = folder.display();
+        Certificates::ensure(folder, &names).map_err(|error| {
+            Failure::new(format!("no certificates can be written to {shown}: {error}"))
+        })?;
+        acceptor(folder).map(Some).map_err(|error| {
+            Failure::usage(format!(
+                "the certificates in {shown} cannot be used: {error}; name a folder with {NODE} \
+                 and {KEY}, or an empty one"
+            ))
+        })
+    }
+
     /// The cluster that is asked for; its clocks are set later.
     pub fn setup(&self, secret: Option<&str>) -> Result<Setup, Failure> {
         let (masters, replicas, empty) = self.shape();
@@ -217,7 +252,15 @@ impl RedisArgs {
             seed: self.seed.unwrap_or_else(|| if self.ready_json { 1 } else { any_seed() }),
             delay: LOOPBACK,
             ..Setup::default()
-        };
+        }
+        .with_version(self.profile);
+        if let Some(sentinels) = self.sentinels {
+            if self.announce.is_some() && self.announced_ip().is_none() {
+                let sentence = "Sentinels announce no host names: give --announce an IP address";
+                return Err(Failure::usage(sentence));
+            }
+            setup = setup.with_sentinels(replicas, sentinels);
+        }
         if self.servers.is_some() {
             setup.config.cluster_enabled = Switch::No;
         }

@@ -39,6 +39,7 @@ pub struct Served {
 /// Starts the cluster that the command line asks for.
 pub fn start(args: &RedisArgs, bind: IpAddr) -> Result<Served, Failure> {
     let secret = args.secret(bind)?;
+    let tls = args.acceptor(bind)?;
     let mut setup = args.setup(secret.as_deref())?;
     let nodes = setup.nodes();
     limits::raise_descriptors(usize::from(nodes));
@@ -62,7 +63,7 @@ pub fn start(args: &RedisArgs, bind: IpAddr) -> Result<Served, Failure> {
     // Where time passes only in steps, the same steps give the same run.
     let ahead = if origin.is_some() && args.speed > 0 { behind } else { Span::ZERO };
     let clock = Clock::new(Instant::now(), session.now() + ahead, args.speed);
-    let place = Whereabouts { bind, announced: args.announced_ip() };
+    let place = Whereabouts { bind, announced: args.announced_ip(), tls };
     let plan = Plan { session, clock, record, place, listeners };
     let (control, thread) = thread::start(plan)
         .map_err(|error| Failure::new(format!("the cluster cannot be served: {error}")))?;

@@ -10,11 +10,10 @@ use bytes::Bytes;
 use crate::cluster::Member;
 use crate::cluster::endpoint::BUS_PORT_DISTANCE;
 use crate::cluster::peers::{MYSELF, PeerIdx};
-use crate::cluster::{assign, manual_failover, membership, report, set_slot};
+use crate::cluster::{assign, manual_failover, membership, report, set_slot, transfer};
 use crate::data::{self, Flags, Group, Reply, Spec};
 use crate::port::fact::{EpochSet, Fact, ReplicaReason};
-use crate::server::Server;
-use crate::server::wrong_subcommand;
+use crate::server::{Profile, Server, wrong_subcommand};
 use crate::words::{Addr, ConnId, NodeId, Slot, slot_of_key};
 
 /// What a client is told; `Err` is an error reply.
@@ -26,6 +25,31 @@ pub(super) struct MemberRow {
     pub run: fn(&mut Member, ConnId, &[Bytes], &mut Server) -> Replied,
 }
 
+/// Whether a version has something.
+type HasIt = fn(&Profile) -> bool;
+
+/// Subcommands that came after Redis 7.0.
+static NEWER: &[(HasIt, MemberRow)] = &[(
+    |profile| profile.shards_have_ids,
+    MemberRow {
+        spec: asks(spec("cluster|myshardid", 2, "", "The id of this node's shard.")).since("7.2.0"),
+        run: |member, _, _, _| {
+            Ok(member.shard_of(MYSELF).map_or(Reply::Null, |id| Reply::bulk(id.to_string())))
+        },
+    },
+)];
+
+/// The subcommands of those that move whole slots.
+static OF_WHOLE_SLOTS: &[MemberRow] = if data::IS_WHOLE { transfer::ROWS } else { &[] };
+
+/// Every subcommand that a version has.
+pub(super) fn rows_of(profile: &Profile) -> impl Iterator<Item = &'static MemberRow> {
+    let profile = if data::IS_WHOLE { profile } else { &Profile::REDIS_7_0 };
+    let newer = NEWER.iter().filter(|(has_it, _)| data::IS_WHOLE && has_it(profile));
+    let of_whole_slots = if profile.moves_whole_slots { OF_WHOLE_SLOTS } else { &[] };
+    rows().chain(newer.map(|(_, row)| row)).chain(of_whole_slots)
+}
+
 pub(super) fn rows() -> impl Iterator<Item = &'static MemberRow> {
     [ROWS, assign::ROWS, membership::ROWS, set_slot::ROWS].into_iter().flatten()
 }
@@ -33,6 +57,11 @@ pub(super) fn rows() -> impl Iterator<Item = &'static MemberRow> {
 /// Every subcommand.
 pub fn specs() -> impl Iterator<Item = &'static Spec> {
     rows().map(|row| &row.spec)
+}
+
+/// Every subcommand of a version.
+pub fn specs_of(profile: &Profile) -> impl Iterator<Item = &'static Spec> {
+    rows_of(profile).map(|row| &row.spec)
 }
 
 /// The flags of a subcommand that changes something.
@@ -78,7 +107,7 @@ const VARIES: &[&str] = &["nondeterministic_output"];
 static ROWS: &[MemberRow] = &[
     MemberRow {
         spec: shows(spec("cluster|info", 2, "", "The state of the cluster, as this node sees it.")),
-        run: |member, _, _, _server| Ok(report::info(member)),
+        run: |member, _, _, server| Ok(report::info(member, server)),
     },
     MemberRow {
         spec: shows(spec("cluster|nodes", 2, "", "What this node believes of every node.")),
@@ -184,7 +213,8 @@ fn meet(member: &mut Member, client: ConnId, args: &[Bytes], server: &mut Server
     }
     let text = |arg: &Bytes| String::from_utf8_lossy(data::c_text(arg, arg.len())).into_owned();
     let read_port = |arg: &Bytes, which: &str| {
-        let error = format!("ERR Invalid TCP {which} port specified: {}", text(arg));
+        let prefix = server.profile().port_prefix;
+        let error = format!("ERR Invalid {prefix}{which} port specified: {}", text(arg));
         data::parse_integer(arg).ok_or(Reply::error(error))
     };
     let port = read_port(&args[3], "base")?;

@@ -93,6 +93,8 @@ pub(super) struct Saved {
     pub addr: Addr,
     pub flags: Flags,
     pub hostname: Option<Arc<str>>,
+    /// The id of its shard, if shards have ids; only the file tells it.
+    pub shard: Option<NodeId>,
     pub master: Option<NodeId>,
     /// Of its shard.
     pub config_epoch: u64,
@@ -123,6 +125,7 @@ impl Saved {
             id: peer.id,
             addr: peer.addr,
             hostname: cold.seldom().hostname.clone(),
+            shard: cold.seldom().shard,
             flags: peer.flags.without(Flags::MEET),
             master: peer.master.map(|master| peers[master].id),
             config_epoch: peers.cold(shard).config_epoch,
@@ -149,8 +152,9 @@ impl Saved {
         if self.flags.any(Flags::FAIL) {
             cold.seldom_mut().fail_time_ms = now_ms;
         }
-        if self.hostname.is_some() {
-            cold.seldom_mut().hostname = self.hostname.clone();
+        if self.hostname.is_some() || self.shard.is_some() {
+            let seldom = cold.seldom_mut();
+            (seldom.hostname, seldom.shard) = (self.hostname.clone(), self.shard);
         }
         cold
     }

@@ -22,6 +22,7 @@ use super::{Durable, Saved};
 use crate::cluster::endpoint::BUS_PORT_DISTANCE;
 use crate::cluster::peers::{Flags, Open};
 use crate::cluster::report::{flag_names, flags_named};
+use crate::data::IS_WHOLE;
 use crate::server::ip_text;
 use crate::words::{Addr, NodeId, Slot, SlotSet};
 
@@ -37,7 +38,11 @@ impl Durable {
         let mut text = String::new();
         for saved in self.nodes.iter() {
             let open = self.open.iter().filter(|_| saved.flags.any(Flags::MYSELF));
-            saved.write(&ip_text(saved.addr), open.copied(), &mut text);
+            let more = saved
+                .shard
+                .filter(|_| IS_WHOLE)
+                .map(|shard| format!(",tls-port=0,shard-id={shard}"));
+            saved.write(&ip_text(saved.addr), more, open.copied(), &mut text);
             text.push('\n');
         }
         let (current, vote) = (self.epochs.current, self.epochs.last_vote);
@@ -91,7 +96,8 @@ impl Durable {
         self.nodes.push(Saved {
             id,
             addr: read_addr(fields[1])?,
-            hostname: fields[1].split_once(',').map(|(_, hostname)| hostname.into()),
+            hostname: fields[1].split(',').nth(1).filter(|name| !name.is_empty()).map(Into::into),
+            shard: if IS_WHOLE { read_shard(fields[1])? } else { None },
             flags: flags_named(fields[2]).ok_or(Corrupt)?,
             master,
             config_epoch: leading_number(fields[6]),
@@ -105,21 +111,28 @@ impl Durable {
 }
 
 impl Saved {
-    /// Its line in CLUSTER NODES and in the file, with the ip that the reader is told.
+    /// Its line in CLUSTER NODES and in the file, with the ip that the reader is told, and what
+    /// follows the address in the file only.
     pub(in crate::cluster) fn write(
         &self,
         ip: &str,
+        more: Option<String>,
         open: impl Iterator<Item = (Slot, Open<NodeId>)>,
         text: &mut String,
     ) {
         let written = write!(
             text,
-            "{} {}:{}@{}{} {} {} {} {} {} {}",
+            "{} {}:{}@{}{}{} {} {} {} {} {} {}",
             self.id,
             ip,
             self.addr.port,
             self.addr.bus_port,
-            self.hostname.iter().map(|name| format!(",{name}")).collect::<String>(),
+            match &self.hostname {
+                Some(name) => format!(",{name}"),
+                None if more.is_some() => ",".to_owned(),
+                None => String::new(),
+            },
+            more.unwrap_or_default(),
             flag_names(self.flags),
             self.master.map_or_else(|| "-".to_owned(), |master| master.to_string()),
             self.ping_sent_ms,
@@ -138,6 +151,12 @@ impl Saved {
             });
         }
     }
+}
+
+/// The id of the shard, among what follows the hostname.
+fn read_shard(text: &str) -> Result<Option<NodeId>, Corrupt> {
+    let id = text.split(',').find_map(|word| word.strip_prefix("shard-id="));
+    id.map(|id| NodeId::parse(id.as_bytes()).ok_or(Corrupt)).transpose()
 }
 
 /// `SLOT->-ID]` or `SLOT-<-ID]`, behind the bracket.

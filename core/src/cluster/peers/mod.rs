@@ -350,6 +350,11 @@ impl Peers {
         self.rows[index.row()].serves = !self.cold(index).slots.is_empty();
     }
 
+    fn set_slots(&mut self, index: PeerIdx, slots: SlotSet) {
+        self.rows[index.row()].serves = !slots.is_empty();
+        self.cold_mut(index).slots = slots;
+    }
+
     /// Whether these are the slots of a node; see [`SlotSet::is_or_becomes`].
     pub fn serves_just(&mut self, index: PeerIdx, slots: &SlotSet) -> bool {
         self.cold(index).slots.shares_with(slots) || self.cold_mut(index).slots.is_or_becomes(slots)

@@ -48,6 +48,12 @@ impl OpenSlots {
         self.importing.retain(|_, &mut from| from != peer);
     }
 
+    /// The nodes at the other sides.
+    pub fn other_sides(&mut self) -> impl Iterator<Item = &mut PeerIdx> {
+        let (migrating, importing) = (self.migrating.iter_mut(), self.importing.iter_mut());
+        migrating.chain(importing).map(|(_, other)| other)
+    }
+
     /// What is open, by slot.
     pub fn iter(&self) -> impl Iterator<Item = (Slot, Open<PeerIdx>)> + '_ {
         let importing =

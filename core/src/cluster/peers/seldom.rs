@@ -5,6 +5,8 @@
 
 use std::sync::Arc;
 
+use crate::words::NodeId;
+
 #[derive(Clone, Debug, Default)]
 pub struct Seldom {
     pub fail_time_ms: u64,
@@ -19,6 +21,8 @@ pub struct Seldom {
     pub kept_fail_ms: u64,
     /// The name that it announces.
     pub hostname: Option<Arc<str>>,
+    /// The id of its shard, if shards have ids.
+    pub shard: Option<NodeId>,
 }
 
 /// Of a node with which nothing was ever wrong.
@@ -30,4 +34,5 @@ pub static NOTHING: Seldom = Seldom {
     missed_quorum: 0,
     kept_fail_ms: 0,
     hostname: None,
+    shard: None,
 };

@@ -54,6 +54,22 @@ impl SlotTable {
         }
     }
 
+    /// Binds slots to a node that has none of them. In a failover, all slots of one node go to
+    /// another one: then the set changes hands as a whole.
+    pub fn bind_all(&mut self, peers: &mut Peers, slots: &SlotSet, owner: PeerIdx) {
+        let Some(first) = slots.iter().next() else { return };
+        match self.owner(first).filter(|&old| peers.cold(old).slots().same(slots)) {
+            Some(old) => self.free_all_of(peers, old),
+            None => slots.iter().for_each(|slot| self.free(peers, slot)),
+        }
+        if !peers[owner].serves() && some_master_has_replicas(peers) {
+            peers[owner].flags.set(Flags::MIGRATE_TO);
+        }
+        self.write(slots, Some(owner));
+        self.assigned += slots.len();
+        peers.set_slots(owner, peers.cold(owner).slots().with(slots));
+    }
+
     /// Leaves a slot without an owner.
     pub fn free(&mut self, peers: &mut Peers, slot: Slot) {
         let Some(owner) = self.owner(slot) else { return };
@@ -73,9 +89,20 @@ impl SlotTable {
     /// Leaves all slots of a node without an owner.
     pub fn free_all_of(&mut self, peers: &mut Peers, owner: PeerIdx) {
         let slots = peers.cold(owner).slots().clone();
-        for slot in slots.iter() {
-            self.free(peers, slot);
+        if slots.is_empty() {
+            return;
         }
+        self.write(&slots, None);
+        self.assigned -= slots.len();
+        peers.set_slots(owner, SlotSet::EMPTY);
+        if owner == MYSELF || peers.me().master == Some(owner) {
+            self.left = self.left.with(&slots);
+        }
+    }
+
+    fn write(&mut self, slots: &SlotSet, owner: Option<PeerIdx>) {
+        let owners = Arc::make_mut(&mut self.owners);
+        slots.iter().for_each(|slot| owners[slot.index()] = owner);
     }
 
     /// The first slot without an owner; mostly there is none.

@@ -4,11 +4,13 @@ use std::fmt::Write;
 
 use super::Counters;
 use crate::cluster::Member;
+use crate::cluster::peers::{Flags, Peer};
 use crate::data::Reply;
 use crate::port::bus::{Health, Kind};
+use crate::server::Server;
 
 /// The state of the cluster as this node sees it, and its message counters.
-pub(in crate::cluster) fn info(member: &Member) -> Reply {
+pub(in crate::cluster) fn info(member: &Member, server: &Server) -> Reply {
     let mut text = String::new();
     let mut line = |name: &str, value: &dyn std::fmt::Display| {
         write!(text, "{name}:{value}\r\n").expect("a String takes all that is written");
@@ -21,6 +23,15 @@ pub(in crate::cluster) fn info(member: &Member) -> Reply {
     line("cluster_slots_ok", &(assigned - pfail - fail));
     line("cluster_slots_pfail", &pfail);
     line("cluster_slots_fail", &fail);
+    if server.profile().info_counts_failures {
+        for (name, flag) in [("pfail", Flags::PFAIL), ("fail", Flags::FAIL)] {
+            line(&format!("cluster_nodes_{name}"), &count(member, flag, |_| true));
+        }
+        for (name, flag) in [("pfail", Flags::PFAIL), ("fail", Flags::FAIL)] {
+            let votes = |peer: &Peer| peer.is_master() && peer.serves();
+            line(&format!("cluster_voting_nodes_{name}"), &count(member, flag, votes));
+        }
+    }
     line("cluster_known_nodes", &member.peers.len());
     line("cluster_size", &member.state.size);
     line("cluster_current_epoch", &member.epochs.current);
@@ -32,8 +43,21 @@ pub(in crate::cluster) fn info(member: &Member) -> Reply {
         }
         line(&format!("cluster_stats_messages_{way}"), &counts.iter().sum::<u64>());
     }
+    if server.profile().info_counts_failures {
+        // How long messages are is not known.
+        for name in ["", "pubsub_", "module_"] {
+            line(&format!("cluster_stats_{name}bytes_sent"), &0);
+            line(&format!("cluster_stats_{name}bytes_received"), &0);
+        }
+    }
     line("total_cluster_links_buffer_limit_exceeded", &0);
     Reply::verbatim(text)
+}
+
+/// How many nodes have a flag, of those of which something holds.
+fn count(member: &Member, flag: Flags, holds: fn(&Peer) -> bool) -> usize {
+    let peers = member.peers.indices().iter().map(|&index| &member.peers[index]);
+    peers.filter(|peer| peer.flags.any(flag) && holds(peer)).count()
 }
 
 /// The slots whose owners are PFAIL, and FAIL.

@@ -3,15 +3,16 @@
 use crate::cluster::Member;
 use crate::cluster::links::{Link, LinkState};
 use crate::data::Reply;
+use crate::server::Server;
 use crate::words::{ConnId, NodeId};
 
 /// The links of every peer: the one that this node opened, then the one that the peer did.
-pub(in crate::cluster) fn links(member: &Member) -> Reply {
+pub(in crate::cluster) fn links(member: &Member, server: &Server) -> Reply {
     let mut list = Vec::new();
     for &index in member.peers.indices() {
         let (id, inbound) = (member.peers[index].id, member.peers.cold(index).inbound);
         let ends = member.peers[index].link.into_iter().chain(inbound);
-        list.extend(ends.filter_map(|conn| describe(member, id, conn)));
+        list.extend(ends.filter_map(|conn| describe(member, id, conn, server)));
     }
     Reply::Array(list)
 }
@@ -19,7 +20,7 @@ pub(in crate::cluster) fn links(member: &Member) -> Reply {
 /// One link. What is sent leaves at once here, so the buffers are as Redis shows those of a link
 /// that has been idle since its last tick: empty, and given back. A link that is not up yet waits
 /// for nothing.
-fn describe(member: &Member, id: NodeId, conn: ConnId) -> Option<Reply> {
+fn describe(member: &Member, id: NodeId, conn: ConnId, server: &Server) -> Option<Reply> {
     let (direction, created_ms, events) = match *member.links.get(conn)? {
         Link::ToPeer { created_ms, state: LinkState::Up, .. } => ("to", created_ms, "r"),
         Link::ToPeer { created_ms, state: LinkState::Connecting, .. } => ("to", created_ms, ""),
@@ -31,7 +32,7 @@ fn describe(member: &Member, id: NodeId, conn: ConnId) -> Option<Reply> {
         field("node", Reply::bulk(id.to_string())),
         field("create-time", Reply::Integer(created_ms as i64)),
         field("events", Reply::bulk(events)),
-        field("send-buffer-allocated", Reply::Integer(0)),
+        field("send-buffer-allocated", Reply::Integer(server.profile().link_buffer_bytes)),
         field("send-buffer-used", Reply::Integer(0)),
     ]))
 }

@@ -51,7 +51,7 @@ fn line(member: &Member, index: PeerIdx, client: ConnId, text: &mut String, serv
         shown.hostname = member.announced_hostname(server);
     }
     let open = member.open_slots().filter(|_| index == MYSELF);
-    shown.write(&server.ip_for(client, shown.addr), open, text);
+    shown.write(&server.ip_for(client, shown.addr), None, open, text);
 }
 
 pub(in crate::cluster) fn flag_names(flags: Flags) -> String {

@@ -7,22 +7,43 @@ use crate::data::Reply;
 use crate::server::Server;
 use crate::words::ConnId;
 
-/// One shard for each master that is known, its own node first.
+/// One shard for each master that is known, its own node first. If shards have ids, a master that
+/// was succeeded, and does not know it yet, belongs to the shard of its heir.
 pub(in crate::cluster) fn shards(member: &Member, client: ConnId, server: &Server) -> Reply {
-    let masters = member.peers.indices().iter().filter(|&&index| member.peers[index].is_master());
-    Reply::Array(masters.map(|&master| shard(member, master, client, server)).collect())
+    let known = member.peers.indices().iter().copied();
+    let masters: Vec<PeerIdx> = known.filter(|&index| member.peers[index].is_master()).collect();
+    let heir_of = |old: PeerIdx| {
+        let mut others = masters.iter().copied().filter(|&one| one != old);
+        let is_old = !member.peers[old].serves();
+        others.find(|&one| is_old && member.peers[one].serves() && member.are_one_shard(one, old))
+    };
+    let shards = masters.iter().filter(|&&master| heir_of(master).is_none()).map(|&master| {
+        let old = masters.iter().copied().filter(|&old| heir_of(old) == Some(master));
+        shard(member, master, old.collect(), (client, server))
+    });
+    Reply::Array(shards.collect())
 }
 
-fn shard(member: &Member, master: PeerIdx, client: ConnId, server: &Server) -> Reply {
+fn shard(
+    member: &Member,
+    master: PeerIdx,
+    old: Vec<PeerIdx>,
+    (client, server): (ConnId, &Server),
+) -> Reply {
     let cold = member.peers.cold(master);
     let bounds = cold.slots().ranges().into_iter().flat_map(|range| [range.first, range.last]);
     let bounds = bounds.map(|slot| Reply::Integer(i64::from(slot.number()))).collect();
-    let members = std::iter::once(master).chain(member.peers.replicas_of(master));
+    let members = std::iter::once(master).chain(member.peers.replicas_of(master)).chain(old);
     let members = members.map(|index| describe(member, index, client, server)).collect();
-    Reply::Map(vec![
+    let mut fields = vec![
         (Reply::bulk("slots"), Reply::Array(bounds)),
         (Reply::bulk("nodes"), Reply::Array(members)),
-    ])
+    ];
+    if server.profile().shards_show_ids {
+        let id = member.shard_of(master).map_or(Reply::Null, |id| Reply::bulk(id.to_string()));
+        fields.push((Reply::bulk("id"), id));
+    }
+    Reply::Map(fields)
 }
 
 fn describe(member: &Member, index: PeerIdx, client: ConnId, server: &Server) -> Reply {

@@ -75,7 +75,39 @@ impl Unit {
     }
 }
 
+/// Reads `[start [end [BYTE|BIT]]]`.
+fn read_range(words: &[Bytes]) -> Result<(i64, Option<i64>, Unit), Reply> {
+    match words {
+        [] => Ok((0, None, Unit::Bytes)),
+        [start] => Ok((integer_argument(start)?, None, Unit::Bytes)),
+        [_, _, _, _, ..] => Err(Reply::syntax_error()),
+        [start, end, unit @ ..] => {
+            let (start, unit) = (integer_argument(start)?, Unit::read(unit)?);
+            Ok((start, Some(integer_argument(end)?), unit))
+        }
+    }
+}
+
+/// BITCOUNT where the options come first (Redis 8.0, Valkey 8.1).
+fn bitcount_in_range(call: &mut Call) -> Done {
+    let words = &call.args[2..];
+    if words.len() == 1 && !call.context.dialect().bits_may_have_no_end {
+        return Err(Reply::syntax_error());
+    }
+    let (start, end, unit) = read_range(words)?;
+    let end = end.unwrap_or(-1);
+    let places = |text: &Bytes| match start < 0 && end < start {
+        true => 0..0,
+        false => unit.places(start, end, text.len()),
+    };
+    let count = call.text(&call.args[1])?.map_or(0, |text| count_ones(text, places(text)));
+    Ok(Reply::Integer(count as i64).into())
+}
+
 fn bitcount(call: &mut Call) -> Done {
+    if call.context.dialect().bit_options_come_first {
+        return bitcount_in_range(call);
+    }
     let Some(text) = call.text(&call.args[1])?.cloned() else {
         return Ok(Reply::Integer(0).into());
     };
@@ -103,20 +135,14 @@ fn bitpos(call: &mut Call) -> Done {
         _ => return Err(Reply::error("ERR The bit argument must be 1 or 0.")),
     };
     let none = if bit == Bit::One { -1 } else { 0 };
+    let options = &call.args[3..];
+    if call.context.dialect().bit_options_come_first {
+        read_range(options)?;
+    }
     let Some(text) = call.text(&call.args[1])?.cloned() else {
         return Ok(Reply::Integer(none).into());
     };
-    let (start, end, unit) = match &call.args[3..] {
-        [] => (0, None, Unit::Bytes),
-        [start] => (integer_argument(start)?, None, Unit::Bytes),
-        [start, end, unit @ ..] => {
-            if unit.len() > 1 {
-                return Err(Reply::syntax_error());
-            }
-            let (start, unit) = (integer_argument(start)?, Unit::read(unit)?);
-            (start, Some(integer_argument(end)?), unit)
-        }
-    };
+    let (start, end, unit) = read_range(options)?;
     let places = unit.places(start, end.unwrap_or(-1), text.len());
     let found = find(&text, places.clone(), bit);
     let follows = (bit == Bit::Zero && end.is_none() && !places.is_empty()).then_some(places.end);

@@ -42,20 +42,14 @@ impl Row {
 }
 
 /// What every build can do.
-const TABLES: [&[Row]; 9] = [
-    string::ROWS,
-    range::ROWS,
-    set::ROWS,
-    keys::ROWS,
-    rename::ROWS,
-    expire::ROWS,
-    server::ROWS,
-    transfer::ROWS,
-    object::ROWS,
-];
+const TABLES: [&[Row]; 6] =
+    [string::ROWS, set::ROWS, keys::ROWS, expire::ROWS, server::ROWS, transfer::ROWS];
 
 /// What only the whole build can do.
-pub(super) const SELDOM: [&[Row]; 31] = [
+pub(super) const SELDOM: [&[Row]; 34] = [
+    range::ROWS,
+    rename::ROWS,
+    object::ROWS,
     float::ROWS,
     lcs::ROWS,
     list::ends::ROWS,
@@ -88,6 +82,24 @@ pub(super) const SELDOM: [&[Row]; 31] = [
     geo::search::ROWS,
     sort::ROWS,
 ];
+
+/// Commands that came after Redis 7.0, or have more options since, by the versions that have them.
+/// A small build has none.
+pub const NEWER: [&[&[Row]]; 3] = if lacking::IS_WHOLE {
+    [
+        &[hash::expire::ROWS, hash::read::NO_VALUES, zset::read::WITH_SCORE],
+        &[hash::read::NO_VALUES, zset::read::WITH_SCORE, set::IF_EQUAL],
+        &[
+            hash::expire::ROWS,
+            hash::read::NO_VALUES,
+            zset::read::WITH_SCORE,
+            set::IF_EQUAL,
+            set::DELETE_IF_EQUAL,
+        ],
+    ]
+} else {
+    [&[], &[], &[]]
+};
 
 /// All rows, file by file.
 pub fn rows() -> impl Iterator<Item = &'static Row> {

@@ -55,21 +55,25 @@ pub(in crate::data) enum Unreadable {
     Format,
 }
 
-/// The value as a payload.
-pub(in crate::data) fn encode(value: &Value) -> Bytes {
+/// The value as a payload, whose footer names this version.
+pub(in crate::data) fn encode_in(value: &Value, version: u16) -> Bytes {
     let mut bytes = vec![value.rdb_type()];
     value.save(&mut bytes);
-    seal(bytes)
+    seal_in(bytes, version)
 }
 
 /// Whether the bytes end as a payload does, whatever it is one of.
 pub(in crate::data) fn is_sealed(payload: &[u8]) -> bool {
-    verify_footer(payload).is_some()
+    verify_footer(payload, RDB_VERSION).is_some()
 }
 
 /// The bytes with the footer that every payload has.
-pub fn seal(mut bytes: Vec<u8>) -> Bytes {
-    bytes.extend(RDB_VERSION.to_le_bytes());
+pub fn seal(bytes: Vec<u8>) -> Bytes {
+    seal_in(bytes, RDB_VERSION)
+}
+
+fn seal_in(mut bytes: Vec<u8>, version: u16) -> Bytes {
+    bytes.extend(version.to_le_bytes());
     bytes.extend(CRC.checksum(&bytes).to_le_bytes());
     bytes.into()
 }
@@ -126,19 +130,24 @@ pub(in crate::data) fn encode_number(number: u64, bytes: &mut Vec<u8>) {
     }
 }
 
-/// The value of a payload, for a server that keeps values in these forms.
-pub(in crate::data) fn decode(payload: &[u8], sizes: &Sizes) -> Result<Value, Unreadable> {
-    verify_footer(payload).ok_or(Unreadable::Footer)?;
+/// The value of a payload, for a server that keeps values in these forms and reads payloads of
+/// versions up to this one.
+pub(in crate::data) fn decode(
+    payload: &[u8],
+    sizes: &Sizes,
+    version: u16,
+) -> Result<Value, Unreadable> {
+    verify_footer(payload, version).ok_or(Unreadable::Footer)?;
     let mut reader = Reader::new(payload);
     load(&mut reader, sizes).ok_or(Unreadable::Format)
 }
 
-fn verify_footer(payload: &[u8]) -> Option<()> {
+fn verify_footer(payload: &[u8], version_max: u16) -> Option<()> {
     let value_len = payload.len().checked_sub(FOOTER_BYTES)?;
     let (checked, checksum) = payload.split_at(value_len + 2);
     let version = u16::from_le_bytes(checked[value_len..].try_into().ok()?);
     let right = CRC.checksum(checked).to_le_bytes();
-    (version <= RDB_VERSION && checksum == right).then_some(())
+    (version <= version_max && checksum == right).then_some(())
 }
 
 /// Reads a value from the front; that it runs into the footer is not noticed, as in Redis.
@@ -225,7 +234,7 @@ mod tests {
     }
 
     fn read(payload: &[u8]) -> Result<Value, Unreadable> {
-        decode(payload, &Sizes::USUAL)
+        decode(payload, &Sizes::USUAL, RDB_VERSION)
     }
 
     /// A payload with a right footer around these bytes.
@@ -242,7 +251,7 @@ mod tests {
             ("10", &b"\x00\xc0\n\n\x00n\x9fWE\x0e\xaec\xbb"[..]),
             ("hello", b"\x00\x05hello\n\x00cr\xdfve4 \n"),
         ] {
-            assert_eq!(encode(&text(value)), payload);
+            assert_eq!(encode_in(&text(value), RDB_VERSION), payload);
             assert_eq!(read(payload), Ok(text(value)));
         }
     }
@@ -254,19 +263,20 @@ mod tests {
             for letters in [1, 4, 256] {
                 let bytes: Vec<u8> = (0..len).map(|_| dice.below(letters) as u8).collect();
                 let value = text(bytes);
-                assert_eq!(read(&encode(&value)), Ok(value));
+                assert_eq!(read(&encode_in(&value, RDB_VERSION)), Ok(value));
             }
         }
         for integer in [0, -1, 127, 128, -128, -129, 32_767, 32_768, -32_769, i32::MAX, i32::MIN] {
             let value = text(integer.to_string());
-            assert!(encode(&value).len() <= 16);
-            assert_eq!(read(&encode(&value)), Ok(value));
+            assert!(encode_in(&value, RDB_VERSION).len() <= 16);
+            assert_eq!(read(&encode_in(&value, RDB_VERSION)), Ok(value));
         }
     }
 
     #[test]
     fn a_changed_payload_is_refused() {
-        let payload = encode(&text("some text that is a little longer, a little longer"));
+        let payload =
+            encode_in(&text("some text that is a little longer, a little longer"), RDB_VERSION);
         for at in 0..payload.len() {
             let mut changed = payload.to_vec();
             changed[at] ^= 1;

@@ -67,7 +67,8 @@ pub(in crate::data) const ROWS: &[Row] = &[
 ];
 
 fn dump(call: &mut Call) -> Done {
-    let payload = call.lookup(&call.args[1]).map(super::encode);
+    let version = call.context.dialect().dump_version;
+    let payload = call.lookup(&call.args[1]).map(|value| super::encode_in(value, version));
     Ok(payload.map_or(Reply::Null, Reply::Bulk).into())
 }
 
@@ -108,6 +109,7 @@ impl Options {
 
 fn restore(call: &mut Call) -> Done {
     let args = call.args;
+    let version = call.context.dialect().dump_version;
     let options = Options::parse(&args[4..])?;
     let key = &args[1];
     let in_the_way = !options.replace && call.exists(key);
@@ -119,10 +121,14 @@ fn restore(call: &mut Call) -> Done {
         return Err(Reply::error("ERR Invalid TTL value, must be >= 0"));
     }
     let value =
-        super::decode(&args[3], &call.context.sizes).map_err(|unreadable| match unreadable {
-            Unreadable::Footer => Reply::error("ERR DUMP payload version or checksum are wrong"),
-            Unreadable::Format => Reply::error("ERR Bad data format"),
-        })?;
+        super::decode(&args[3], &call.context.sizes, version).map_err(
+            |unreadable| match unreadable {
+                Unreadable::Footer => {
+                    Reply::error("ERR DUMP payload version or checksum are wrong")
+                }
+                Unreadable::Format => Reply::error("ERR Bad data format"),
+            },
+        )?;
     let deleted = options.replace && call.remove(key).is_some();
     let expiry = (ttl != 0).then(|| {
         let start_ms = if options.absolute { 0 } else { call.context.now_ms() };

@@ -13,7 +13,7 @@ mod options;
 pub(in crate::data) mod places;
 pub(in crate::data) mod search;
 
-use crate::data::{Group, KeySpec, Reply, Spec};
+use crate::data::{Dialect, Group, KeySpec, Reply, Spec};
 
 /// What most rows of this folder have in common.
 const GEO: Spec = Spec { keys: KeySpec::ONE, since: "3.2.0", group: Group::Geo, ..Spec::BLANK };
@@ -39,8 +39,9 @@ impl Point {
         )))
     }
 
-    fn reply(self) -> Reply {
-        Reply::Array([self.longitude, self.latitude].map(coordinate).into())
+    fn reply(self, dialect: &Dialect) -> Reply {
+        let tell = if dialect.shortest_places { Reply::Double } else { coordinate };
+        Reply::Array([self.longitude, self.latitude].map(tell).into())
     }
 }
 

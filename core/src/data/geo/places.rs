@@ -10,7 +10,7 @@ use super::{GEO, Point, distance, metres_in};
 use crate::data::execute::{Call, Done};
 use crate::data::string::WRITE_GROW;
 use crate::data::zset::Zset;
-use crate::data::{Classes, Flags, KeyUse, Outcome, Reply, Row, Sizes, Spec};
+use crate::data::{Classes, Dialect, Flags, KeyUse, Outcome, Reply, Row, Sizes, Spec};
 
 const READ: Spec = Spec { flags: Flags::READONLY, uses: &[KeyUse::READS], ..GEO };
 const EACH: Spec = Spec { arity: -2, usage: "key member [member ...]", ..READ };
@@ -44,7 +44,7 @@ pub(in crate::data) const ROWS: &[Row] = &[
             summary: "Get places as the letters and digits of a standard geohash",
             ..EACH
         },
-        run: |call| each(call, Reply::Null, |point| Reply::bulk(point.letters())),
+        run: |call| each(call, Reply::Null, |point, _| Reply::bulk(point.letters())),
     },
     Row {
         spec: Spec {
@@ -159,12 +159,12 @@ fn geodist(call: &mut Call) -> Done {
 }
 
 /// Answers with something of each member that is named.
-fn each(call: &mut Call, missing: Reply, told: fn(Point) -> Reply) -> Done {
-    let members = &call.args[2..];
+fn each(call: &mut Call, missing: Reply, told: fn(Point, &Dialect) -> Reply) -> Done {
+    let (members, dialect) = (&call.args[2..], call.context.dialect());
     let zset = call.get::<Zset>(&call.args[1])?;
     let reply = |member: &Bytes| {
         let score = zset.and_then(|zset| zset.score(member));
-        score.map_or_else(|| missing.clone(), |score| told(Point::of_score(score)))
+        score.map_or_else(|| missing.clone(), |score| told(Point::of_score(score), dialect))
     };
     Ok(Reply::Array(members.iter().map(reply).collect()).into())
 }

@@ -15,7 +15,7 @@ use crate::data::execute::{Call, Done};
 use crate::data::string::WRITE_GROW;
 use crate::data::value::Held;
 use crate::data::zset::Zset;
-use crate::data::{Classes, Flags, KeyRule, KeySpec, KeyUse, Outcome, Reply, Row, Spec};
+use crate::data::{Classes, Dialect, Flags, KeyRule, KeySpec, KeyUse, Outcome, Reply, Row, Spec};
 
 /// Commands that only answer.
 const READ: Spec = Spec { flags: Flags::READONLY, uses: &[KeyUse::READS], ..GEO };
@@ -149,7 +149,8 @@ fn search(call: &mut Call, source_at: usize, grammar: Grammar, head: ReadHead) -
     if let Some((target, kept)) = &search.target {
         return Ok(store(call, target, found, *kept, unit_m));
     }
-    let replies = found.into_iter().map(|found| found.reply(search.told, unit_m));
+    let dialect = call.context.dialect();
+    let replies = found.into_iter().map(|found| found.reply(search.told, unit_m, dialect));
     Ok(Reply::Array(replies.collect()).into())
 }
 
@@ -162,7 +163,7 @@ struct Found {
 }
 
 impl Found {
-    fn reply(self, told: Told, unit_m: f64) -> Reply {
+    fn reply(self, told: Told, unit_m: f64, dialect: &Dialect) -> Reply {
         let member = Reply::Bulk(self.member);
         if told == Told::default() {
             return member;
@@ -170,7 +171,7 @@ impl Found {
         let mut parts = vec![member];
         parts.extend(told.distance.then(|| distance(self.distance_m / unit_m)));
         parts.extend(told.hash.then_some(Reply::Integer(self.score as i64)));
-        parts.extend(told.coordinates.then(|| self.point.reply()));
+        parts.extend(told.coordinates.then(|| self.point.reply(dialect)));
         Reply::Array(parts)
     }
 }

@@ -74,7 +74,11 @@ fn counter(call: &mut Call) -> Result<Option<Bytes>, Reply> {
 
 fn set_counter(call: &mut Call, event: &'static str, value: Bytes) -> Result<(), Reply> {
     let (key, field, sizes) = (&call.args[1], &call.args[2], call.context.sizes);
-    call.change_or_make(key, |hash: &mut Hash| Ok(hash.set(field, value, &sizes)))?;
+    call.change_or_make(key, |hash: &mut Hash| {
+        let expiry = hash.expiry(field);
+        hash.set(field, value, &sizes);
+        Ok(hash.set_expiry(field, expiry))
+    })?;
     call.notify(Classes::HASH, event, key);
     Ok(())
 }

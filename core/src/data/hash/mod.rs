@@ -8,8 +8,11 @@
 //! one in which scans go through a table.
 
 pub(in crate::data) mod count;
+pub(in crate::data) mod expire;
+mod options;
 pub(in crate::data) mod random;
 pub(in crate::data) mod read;
+pub(in crate::data) mod times;
 pub(in crate::data) mod write;
 
 use bytes::Bytes;
@@ -22,6 +25,7 @@ use crate::data::sequence::Sequence;
 use crate::data::sequence::named::{self, Named};
 use crate::data::value::Kind;
 use crate::data::{Group, KeySpec, Sizes, Spec};
+use times::Times;
 
 /// What most rows of hashes have in common.
 const HASH: Spec = Spec { keys: KeySpec::ONE, since: "2.0.0", group: Group::Hash, ..Spec::BLANK };
@@ -43,6 +47,8 @@ enum Form {
 pub struct Hash {
     fields: Sequence<Named<Bytes>>,
     form: Form,
+    /// When fields expire, if any does.
+    times: Option<Box<Times>>,
 }
 
 impl Hash {
@@ -57,7 +63,8 @@ impl Hash {
         let is_small = fields.len() as u64 <= sizes.hash_entries
             && fields.iter().all(|(field, value)| is_short(field) && is_short(value));
         let fields = fields.into_iter().map(|(field, value)| Named::new(field, value));
-        let mut hash = Hash { fields: fields.collect(), form: Form::Listpack };
+        let fields = fields.collect();
+        let mut hash = Hash { fields, ..Hash::default() };
         if !is_small {
             hash.become_table();
         }
@@ -81,11 +88,12 @@ impl Hash {
             Form::Listpack => self.fields.get_mut(self.fields.find_anywhere(field).ok()?)?,
             Form::Table => self.fields.named_mut(field)?,
         };
-        Some(found.thing_mut())
+        Some(found.entry_mut().1)
     }
 
     /// Gives a field a value; whether the field is new.
     pub fn set(&mut self, field: &Bytes, value: Bytes, sizes: &Sizes) -> bool {
+        self.set_expiry(field, None);
         let longest = field.len().max(value.len()) as u64;
         if self.form == Form::Listpack && longest > sizes.hash_value_bytes {
             self.become_table();
@@ -110,7 +118,7 @@ impl Hash {
     fn become_table(&mut self) {
         let mut fields: Vec<_> = self.fields.iter().cloned().collect();
         named::sort(&mut fields);
-        *self = Hash { fields: fields.into_iter().collect(), form: Form::Table };
+        (self.fields, self.form) = (fields.into_iter().collect(), Form::Table);
     }
 
     /// Takes a field out; its value, if it was there.
@@ -119,7 +127,9 @@ impl Hash {
             Form::Listpack => self.fields.remove(self.fields.find_anywhere(field).ok()?),
             Form::Table => self.fields.take(field),
         };
-        removed.map(Named::into_thing)
+        let (field, value) = removed?.into_entry();
+        self.set_expiry(&field, None);
+        Some(value)
     }
 
     /// The field at a place, with its value; there are as many places as fields.

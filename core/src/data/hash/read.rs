@@ -7,7 +7,7 @@ use bytes::Bytes;
 
 use super::{HASH, Hash};
 use crate::data::execute::{Call, Done};
-use crate::data::scan::{SCAN_MEMBERS, scan_members};
+use crate::data::scan::{SCAN_MEMBERS, Scanned, scan_members, scan_parts};
 use crate::data::string::READ_FAST;
 use crate::data::{Flags, Group, KeyUse, Reply, Row, Spec};
 
@@ -108,6 +108,18 @@ pub(in crate::data) const ROWS: &[Row] = &[
         run: |call| scan_members(call, Hash::page),
     },
 ];
+
+/// HSCAN since Redis 7.4.
+pub(in crate::data) const NO_VALUES: &[Row] = &[Row {
+    spec: Spec {
+        name: "hscan",
+        usage: "key cursor [MATCH pattern] [COUNT count] [NOVALUES]",
+        summary: "Go through the fields of a hash step by step",
+        group: Group::Hash,
+        ..SCAN_MEMBERS
+    },
+    run: |call| scan_parts(call, Scanned::Fields, Hash::page),
+}];
 
 /// A reply about the value of the field that is the second argument.
 fn about_field(call: &mut Call, tell: impl FnOnce(Option<&Bytes>) -> Reply) -> Done {

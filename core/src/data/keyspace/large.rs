@@ -52,14 +52,15 @@ impl Keyspace {
     /// How many bytes the large values take, about, that were written after an earlier state of
     /// these keys. Of a collection, a write makes at most `write_bytes` anew.
     pub fn large_bytes_since(&self, earlier: &Keyspace, write_bytes: u64) -> u64 {
-        let writes = self.large.writes.saturating_sub(earlier.large.writes);
-        let is_new = |(key, last): &(&Bytes, &u64)| earlier.large.keys.get(*key) != Some(*last);
+        let writes = self.marked.large.writes.saturating_sub(earlier.marked.large.writes);
+        let is_new =
+            |(key, last): &(&Bytes, &u64)| earlier.marked.large.keys.get(*key) != Some(*last);
         let bytes = |(key, _): (&Bytes, &u64)| match self.get_stored(key) {
             Some(value) if value.text().is_some() => value.weight() as u64,
             Some(value) => (value.weight() as u64).min(writes.saturating_mul(write_bytes)),
             None => 0,
         };
-        self.large.keys.iter().filter(is_new).map(bytes).sum()
+        self.marked.large.keys.iter().filter(is_new).map(bytes).sum()
     }
 }
 
@@ -93,6 +94,6 @@ mod tests {
             run(&mut keyspace, line);
         }
         assert_eq!(keyspace.large_bytes_since(&Keyspace::new(), 100), 0);
-        assert!(keyspace.large.keys.is_empty());
+        assert!(keyspace.marked.large.keys.is_empty());
     }
 }

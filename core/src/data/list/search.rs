@@ -12,7 +12,7 @@ use super::{End, LIST, List};
 use crate::data::execute::{Call, Done};
 use crate::data::number::{count_argument, integer_argument};
 use crate::data::string::WRITE_GROW;
-use crate::data::{Classes, Flags, KeyUse, Reply, Row, Spec};
+use crate::data::{Classes, Context, Flags, KeyUse, Reply, Row, Spec};
 
 pub(in crate::data) const ROWS: &[Row] = &[
     Row {
@@ -90,12 +90,12 @@ enum Answer {
     Many,
 }
 
-fn parse_lpos(mut words: &[Bytes]) -> Result<(Search, Answer), Reply> {
+fn parse_lpos(mut words: &[Bytes], context: &Context) -> Result<(Search, Answer), Reply> {
     let mut search = Search { from: End::Left, skipped: 0, wanted: 1, looked_at: 0 };
     let (mut rank, mut answer) = (1, Answer::One);
     while let [word, value, rest @ ..] = words {
         match word.to_ascii_uppercase().as_slice() {
-            b"RANK" => rank = parse_rank(value)?,
+            b"RANK" => rank = parse_rank(value, context)?,
             b"COUNT" => {
                 search.wanted = count_argument(value, 0, "COUNT can't be negative")?;
                 answer = Answer::Many;
@@ -119,8 +119,20 @@ fn parse_lpos(mut words: &[Bytes]) -> Result<(Search, Answer), Reply> {
     Ok((search, answer))
 }
 
-fn parse_rank(text: &[u8]) -> Result<i64, Reply> {
+/// A number that may count from the end.
+fn signed_argument(text: &[u8], context: &Context) -> Result<i64, Reply> {
     match integer_argument(text)? {
+        i64::MIN if context.dialect().ranks_have_opposites => {
+            let (least, most) = (-i64::MAX, i64::MAX);
+            let error = format!("ERR value is out of range, value must between {least} and {most}");
+            Err(Reply::error(error))
+        }
+        number => Ok(number),
+    }
+}
+
+fn parse_rank(text: &[u8], context: &Context) -> Result<i64, Reply> {
+    match signed_argument(text, context)? {
         0 => Err(Reply::error(
             "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... \
              or use negative to start from the end of the list",
@@ -131,7 +143,7 @@ fn parse_rank(text: &[u8]) -> Result<i64, Reply> {
 
 fn lpos(call: &mut Call) -> Done {
     let (key, element) = (&call.args[1], &call.args[2]);
-    let (search, answer) = parse_lpos(&call.args[3..])?;
+    let (search, answer) = parse_lpos(&call.args[3..], call.context)?;
     let found = call.get::<List>(key)?.map_or(Vec::new(), |list| search.run(list, element));
     let mut found = found.into_iter().map(|place| Reply::Integer(place as i64));
     Ok(match answer {
@@ -164,7 +176,7 @@ fn linsert(call: &mut Call) -> Done {
 
 fn lrem(call: &mut Call) -> Done {
     let (key, element) = (&call.args[1], &call.args[3]);
-    let count = integer_argument(&call.args[2])?;
+    let count = signed_argument(&call.args[2], call.context)?;
     let from = if count < 0 { End::Right } else { End::Left };
     let wanted = usize::try_from(count.unsigned_abs()).unwrap_or(usize::MAX);
     let search = Search { from, skipped: 0, wanted, looked_at: 0 };

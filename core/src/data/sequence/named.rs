@@ -34,12 +34,14 @@ impl<T> Named<T> {
         &self.entry
     }
 
-    pub fn into_thing(self) -> T {
-        self.entry.1
+    pub fn into_entry(self) -> (Bytes, T) {
+        self.entry
     }
 
-    pub fn thing_mut(&mut self) -> &mut T {
-        &mut self.entry.1
+    /// The name stays; what belongs to it may change.
+    pub fn entry_mut(&mut self) -> (&Bytes, &mut T) {
+        let (name, thing) = &mut self.entry;
+        (name, thing)
     }
 
     /// How it stands to a name with this digest.

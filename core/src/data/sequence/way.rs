@@ -93,7 +93,7 @@ impl<C> To<C> {
     /// Where it should be among so many that begin with this rank: mostly, ranks lie evenly.
     fn near(&self, first: u64, len: usize) -> usize {
         let (way, whole) = (self.rank.saturating_sub(first), self.end.saturating_sub(first));
-        (u128::from(way) * len as u128 / (u128::from(whole) + 1)) as usize
+        (way as f64 / (whole as f64 + 1.0) * len as f64) as usize
     }
 }
 

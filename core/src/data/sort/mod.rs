@@ -23,6 +23,7 @@ use bytes::Bytes;
 use self::options::{Compared, Direction, Options, Variant, places_of_keys};
 use self::pattern::value_by;
 use super::c_text;
+use super::dialect::SortedNumbers;
 use super::double::{Range, Read, read_double};
 use super::execute::{Call, Done, wrong_type};
 use super::list::List;
@@ -177,7 +178,7 @@ impl Weight {
     fn of(text: Option<Bytes>, options: &Options) -> Result<Weight, Reply> {
         Ok(match (options.compared, text) {
             (Compared::Numbers, text) => {
-                Weight::Number(text.map_or(Ok(0.0), |text| number(&text))?)
+                Weight::Number(text.map_or(Ok(0.0), |text| number(&text, options.numbers))?)
             }
             // What is shown goes by what C sees of the texts, and what is stored by all bytes.
             (_, Some(text)) if options.store.is_none() => {
@@ -189,9 +190,15 @@ impl Weight {
 }
 
 /// The number that a text spells, as C reads it; nothing at all is 0.
-fn number(text: &[u8]) -> Result<f64, Reply> {
+fn number(text: &[u8], numbers: SortedNumbers) -> Result<f64, Reply> {
+    let is_hex = text.iter().any(|byte| byte.eq_ignore_ascii_case(&b'x'));
+    let is_taken = match numbers {
+        SortedNumbers::AsInC => true,
+        SortedNumbers::DecimalOrNothing => !is_hex,
+        SortedNumbers::Decimal => !is_hex && !text.is_empty(),
+    };
     let Read { value, rest, range } = read_double(c_text(text, text.len()));
-    if rest.is_empty() && range == Range::Within && !value.is_nan() {
+    if rest.is_empty() && is_taken && range == Range::Within && !value.is_nan() {
         return Ok(value);
     }
     Err(Reply::error("ERR One or more scores can't be converted into double"))

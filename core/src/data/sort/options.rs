@@ -10,6 +10,7 @@ use std::ops::Range;
 use bytes::Bytes;
 
 use super::pattern::star;
+use crate::data::dialect::SortedNumbers;
 use crate::data::number::integer_argument;
 use crate::data::{Context, Reply, Role, Sight};
 
@@ -43,6 +44,7 @@ pub(super) struct Options<'a> {
     pub by: Option<&'a Bytes>,
     pub gets: Vec<&'a Bytes>,
     pub store: Option<&'a Bytes>,
+    pub numbers: SortedNumbers,
     offset: i64,
     /// Below 0 is no limit.
     count: i64,
@@ -54,7 +56,8 @@ impl<'a> Options<'a> {
         context: &Context,
         variant: Variant,
     ) -> Result<Options<'a>, Reply> {
-        let mut options = Options { count: -1, ..Options::default() };
+        let mut options =
+            Options { count: -1, numbers: context.dialect().sorted_numbers, ..Options::default() };
         let mut is_sorted = true;
         while let [word, rest @ ..] = words {
             words = rest;

@@ -63,6 +63,8 @@ struct Claim<'a> {
     just_id: bool,
     /// Whether the consumer is new.
     is_new: bool,
+    /// Whether it is noted that a consumer asks, and when it got something.
+    is_noted: bool,
 }
 
 /// What became of an entry.
@@ -87,6 +89,7 @@ impl<'a> Claim<'a> {
             force: false,
             just_id: false,
             is_new: false,
+            is_noted: call.context.dialect().consumers_are_noted,
         })
     }
 
@@ -121,6 +124,9 @@ impl<'a> Claim<'a> {
         };
         told.pending(written, &pending, group.last);
         group.hold(id, pending);
+        if self.is_noted {
+            group.serve(self.consumer, self.now_ms);
+        }
         Claimed::Taken(if self.just_id { id.reply() } else { entry.reply() })
     }
 
@@ -182,6 +188,7 @@ fn change_hands<'a>(
     let mut told = Told::new(key, name);
     let reply = call.change(key, |stream: &mut Stream| {
         let group = stream.groups.get_mut(name).expect("the group was looked for");
+        claim.is_new = claim.is_noted && group.see(claim.consumer, claim.now_ms);
         Ok(take(&mut claim, &stream.entries, group, &mut told))
     })?;
     if claim.is_new {

@@ -229,11 +229,8 @@ impl Entries {
         }
     }
 
-    /// Whether XDEL has deleted something behind this id, and behind the first entry.
+    /// Whether XDEL has deleted something behind this id.
     pub fn has_gap_from(&self, id: Id) -> bool {
-        self.len > 0
-            && self.deleted != Id::LEAST
-            && self.first <= self.deleted
-            && id <= self.deleted
+        self.len > 0 && self.deleted != Id::LEAST && id <= self.deleted
     }
 }

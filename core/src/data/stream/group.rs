@@ -11,6 +11,7 @@ use imbl::{OrdMap, OrdSet};
 
 use super::entries::Entries;
 use super::id::Id;
+use crate::data::Dialect;
 
 /// A group.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -39,6 +40,8 @@ pub(super) struct Pending {
 pub(super) struct Consumer {
     /// When it was there last, in milliseconds of unix time.
     pub seen_ms: i64,
+    /// When it got something last, where that is noted.
+    pub active_ms: Option<i64>,
     pub pending: OrdSet<Id>,
 }
 
@@ -57,16 +60,25 @@ impl Group {
         true
     }
 
+    /// Notes that a consumer gets something.
+    pub fn serve(&mut self, name: &Bytes, now_ms: i64) {
+        if let Some(consumer) = self.consumers.get_mut(name) {
+            consumer.active_ms = Some(now_ms);
+        }
+    }
+
     /// Notes that an entry is given out.
-    pub fn pass(&mut self, id: Id, entries: &Entries) {
+    pub fn pass(&mut self, id: Id, entries: &Entries, dialect: &Dialect) {
         if id <= self.last {
             return;
         }
+        let is_on_the_way = match dialect.minds_all_gaps {
+            true => self.last >= entries.first && !entries.has_gap_from(self.last),
+            false => !has_gap_from(entries, id, dialect),
+        };
         match self.read {
-            Some(read) if !entries.has_gap_from(id) => self.read = Some(read.wrapping_add(1)),
-            _ if entries.added > 0 => {
-                self.read = entries.added_up_to(id).map(|added| added as i64);
-            }
+            Some(read) if is_on_the_way => self.read = Some(read.wrapping_add(1)),
+            _ if entries.added > 0 => self.read = read_up_to(entries, id, dialect),
             _ => {}
         }
         self.last = id;
@@ -100,12 +112,28 @@ impl Group {
     }
 
     /// How many entries of the stream it has not given out yet, if that can be told.
-    pub fn lag(&self, entries: &Entries) -> Option<i64> {
+    pub fn lag(&self, entries: &Entries, dialect: &Dialect) -> Option<i64> {
+        let is_behind = self.last < entries.first && entries.deleted < entries.first;
         let read = match self.read {
             _ if entries.added == 0 => return Some(0),
-            Some(read) if !entries.has_gap_from(self.last) => read,
-            _ => entries.added_up_to(self.last)? as i64,
+            _ if dialect.lag_counts_the_rest && (entries.len == 0 || is_behind) => {
+                return Some(entries.len as i64);
+            }
+            Some(read) if !has_gap_from(entries, self.last, dialect) => read,
+            _ => read_up_to(entries, self.last, dialect)?,
         };
         Some((entries.added as i64).wrapping_sub(read))
     }
+}
+
+/// Whether something was deleted behind this id that counts.
+fn has_gap_from(entries: &Entries, id: Id, dialect: &Dialect) -> bool {
+    entries.has_gap_from(id) && (dialect.minds_all_gaps || entries.first <= entries.deleted)
+}
+
+/// How many entries a group has read that is at this id, if that can be told.
+fn read_up_to(entries: &Entries, id: Id, dialect: &Dialect) -> Option<i64> {
+    let is_before_gap = entries.len > 0 && id != Id::LEAST && id < entries.deleted;
+    let is_known = !(dialect.minds_all_gaps && is_before_gap);
+    entries.added_up_to(id).filter(|_| is_known).map(|added| added as i64)
 }

@@ -17,7 +17,7 @@ use super::tree::nodes_in_tree;
 use super::{SECOND, STREAM as SPEC, Stream, wrong_subcommand};
 use crate::data::execute::{Call, Done};
 use crate::data::number::integer_argument;
-use crate::data::{Flags, KeyUse, Reply, Row, Spec};
+use crate::data::{Dialect, Flags, KeyUse, Reply, Row, Spec};
 
 const XINFO: Spec = Spec { flags: Flags::READONLY, keys: SECOND, uses: &[KeyUse::READS], ..SPEC };
 
@@ -41,9 +41,12 @@ pub(super) const GROUPS: Row = Row {
         ..XINFO
     },
     run: |call| {
+        let dialect = call.context.dialect();
         let stream = stream_of(call)?;
         let groups = stream.groups.iter();
-        let groups = groups.map(|(name, group)| about_group(name, group, &stream.entries));
+        let about =
+            |(name, group): (&Bytes, &Group)| about_group(name, group, &stream.entries, dialect);
+        let groups = groups.map(about);
         Ok(Reply::Array(groups.collect()).into())
     },
 };
@@ -59,14 +62,18 @@ pub(super) const CONSUMERS: Row = Row {
     },
     run: |call| {
         let (args, now_ms) = (call.args, call.context.now_ms());
+        let is_noted = call.context.dialect().consumers_are_noted;
         let group = stream_of(call)?.groups.get(&args[3]);
         let group = group.ok_or_else(|| no_such_group(&args[2], &args[3]))?;
         let consumers = group.consumers.iter().map(|(name, consumer)| {
-            map([
+            let since = |at_ms: i64| (now_ms - at_ms).max(0);
+            let inactive = Reply::Integer(consumer.active_ms.map_or(-1, since));
+            let common = [
                 ("name", Reply::Bulk(name.clone())),
                 ("pending", count(consumer.pending.len())),
-                ("idle", Reply::Integer((now_ms - consumer.seen_ms).max(0))),
-            ])
+                ("idle", Reply::Integer(since(consumer.seen_ms))),
+            ];
+            map(common.into_iter().chain(is_noted.then_some(("inactive", inactive))))
         });
         Ok(Reply::Array(consumers.collect()).into())
     },
@@ -92,6 +99,7 @@ fn map(pairs: impl IntoIterator<Item = (&'static str, Reply)>) -> Reply {
 
 fn about_stream(call: &mut Call) -> Done {
     let args = call.args;
+    let dialect = call.context.dialect();
     let stream = stream_of(call)?;
     let entries = &stream.entries;
     let mut pairs = vec![
@@ -114,7 +122,8 @@ fn about_stream(call: &mut Call) -> Done {
         }
         Some(most) => {
             let groups = stream.groups.iter();
-            let groups = groups.map(|(name, group)| all_of_group(name, group, entries, most));
+            let groups =
+                groups.map(|(name, group)| all_of_group(name, group, entries, most, dialect));
             pairs.extend([
                 ("entries", replies(entries.range(Id::LEAST, Id::GREATEST), most)),
                 ("groups", Reply::Array(groups.collect())),
@@ -140,19 +149,25 @@ fn read_full(args: &[Bytes]) -> Result<Option<usize>, Reply> {
     }
 }
 
-fn about_group(name: &Bytes, group: &Group, entries: &Entries) -> Reply {
+fn about_group(name: &Bytes, group: &Group, entries: &Entries, dialect: &Dialect) -> Reply {
     map([
         ("name", Reply::Bulk(name.clone())),
         ("consumers", count(group.consumers.len())),
         ("pending", count(group.pending.len())),
         ("last-delivered-id", group.last.reply()),
         ("entries-read", or_null(group.read)),
-        ("lag", or_null(group.lag(entries))),
+        ("lag", or_null(group.lag(entries, dialect))),
     ])
 }
 
 /// A group with what is pending and with its consumers.
-fn all_of_group(name: &Bytes, group: &Group, entries: &Entries, most: usize) -> Reply {
+fn all_of_group(
+    name: &Bytes,
+    group: &Group,
+    entries: &Entries,
+    most: usize,
+    dialect: &Dialect,
+) -> Reply {
     let pending = group.pending.iter().take(most).map(|(id, pending)| {
         Reply::Array(vec![
             id.reply(),
@@ -162,28 +177,37 @@ fn all_of_group(name: &Bytes, group: &Group, entries: &Entries, most: usize) -> 
         ])
     });
     let consumers = group.consumers.iter();
-    let consumers = consumers.map(|(name, consumer)| all_of_consumer(name, consumer, group, most));
+    let consumers =
+        consumers.map(|(name, consumer)| all_of_consumer(name, consumer, group, most, dialect));
     map([
         ("name", Reply::Bulk(name.clone())),
         ("last-delivered-id", group.last.reply()),
         ("entries-read", or_null(group.read)),
-        ("lag", or_null(group.lag(entries))),
+        ("lag", or_null(group.lag(entries, dialect))),
         ("pel-count", count(group.pending.len())),
         ("pending", Reply::Array(pending.collect())),
         ("consumers", Reply::Array(consumers.collect())),
     ])
 }
 
-fn all_of_consumer(name: &Bytes, consumer: &Consumer, group: &Group, most: usize) -> Reply {
+fn all_of_consumer(
+    name: &Bytes,
+    consumer: &Consumer,
+    group: &Group,
+    most: usize,
+    dialect: &Dialect,
+) -> Reply {
     let pending = consumer.pending.iter().take(most).filter_map(|id| {
         let pending = group.pending.get(id)?;
         let (given, times) = (Reply::Integer(pending.given_ms), pending.times as i64);
         Some(Reply::Array(vec![id.reply(), given, Reply::Integer(times)]))
     });
-    map([
-        ("name", Reply::Bulk(name.clone())),
-        ("seen-time", Reply::Integer(consumer.seen_ms)),
+    let seen =
+        [("name", Reply::Bulk(name.clone())), ("seen-time", Reply::Integer(consumer.seen_ms))];
+    let active = ("active-time", Reply::Integer(consumer.active_ms.unwrap_or(-1)));
+    let rest = [
         ("pel-count", count(consumer.pending.len())),
         ("pending", Reply::Array(pending.collect())),
-    ])
+    ];
+    map(seen.into_iter().chain(dialect.consumers_are_noted.then_some(active)).chain(rest))
 }

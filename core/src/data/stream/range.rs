@@ -160,8 +160,14 @@ fn set_id(call: &mut Call) -> Done {
         }
     }
     let key = &args[1];
+    let keeps_deleted = call.context.dialect().deleted_ids_are_kept;
     let done = call.change(key, |stream: &mut Stream| {
         let entries = &mut stream.entries;
+        if keeps_deleted && last < entries.deleted {
+            return Err(Reply::error(
+                "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id",
+            ));
+        }
         if entries.greatest().is_some_and(|greatest| last < greatest) {
             return Err(Reply::error(
                 "ERR The ID specified in XSETID is smaller than the target stream top item",

@@ -19,7 +19,7 @@ use super::wish::{Confirms, READS, Wish, behind_streams};
 use super::{Stream, shown};
 use crate::data::execute::{Call, Done};
 use crate::data::value::Held;
-use crate::data::{Classes, Flags, Outcome, Reply, Row, Spec};
+use crate::data::{Classes, Dialect, Flags, Outcome, Reply, Row, Spec};
 
 pub(super) const XREADGROUP: Row = Row {
     spec: Spec {
@@ -128,6 +128,8 @@ fn serve(
 ) -> Result<Option<Reply>, Reply> {
     let (key, now_ms) = (told.key, call.context.now_ms());
     let count = wish.count.unwrap_or(usize::MAX);
+    let dialect = call.context.dialect();
+    let is_noted = dialect.consumers_are_noted;
     let served = call.change(key, |stream: &mut Stream| {
         let Stream { entries, groups } = stream;
         let group = groups.get_mut(told.group).expect("the group was looked for");
@@ -136,28 +138,35 @@ fn serve(
             Wanted::Awaited => entries.last > group.last,
             Wanted::Pending(_) => true,
         };
-        if !has_some {
+        if !has_some && !is_noted {
             return Ok(None);
         }
         let is_new = group.see(consumer, now_ms);
         if is_new && wish.confirms == Confirms::No {
             told.consumer(consumer);
         }
+        if !has_some {
+            return Ok(Some((None, is_new)));
+        }
         let found = match wanted {
             Wanted::Pending(id) => again(entries, group, consumer, id, count, now_ms),
             Wanted::New | Wanted::Awaited => {
                 let pending = Pending { consumer: consumer.clone(), given_ms: now_ms, times: 1 };
                 let pending = Some(pending).filter(|_| wish.confirms == Confirms::Yes);
-                give(entries, group, pending, count, told)
+                give(entries, group, pending, count, dialect, told)
             }
         };
-        Ok(Some((found, is_new)))
+        let are_new = !matches!(wanted, Wanted::Pending(_));
+        if is_noted && are_new && wish.confirms == Confirms::Yes && !found.is_empty() {
+            group.serve(consumer, now_ms);
+        }
+        Ok(Some((Some(found), is_new)))
     })?;
     let Some((found, is_new)) = served.flatten() else { return Ok(None) };
     if is_new {
         call.notify(Classes::STREAM, "xgroup-createconsumer", key);
     }
-    Ok(Some(Reply::Array(found)))
+    Ok(found.map(Reply::Array))
 }
 
 /// Gives new entries out, which are pending like this, if they are at all.
@@ -166,12 +175,13 @@ fn give(
     group: &mut Group,
     pending: Option<Pending>,
     count: usize,
+    dialect: &Dialect,
     told: &mut Told,
 ) -> Vec<Reply> {
     let start = group.last.next().unwrap_or(Id::GREATEST);
     let mut given = Vec::new();
     for entry in entries.range(start, Id::GREATEST).take(count) {
-        group.pass(entry.id, entries);
+        group.pass(entry.id, entries, dialect);
         given.push(entry.reply());
         if let Some(pending) = &pending {
             group.hold(entry.id, pending.clone());

@@ -13,11 +13,49 @@
 use bytes::Bytes;
 
 use crate::data::execute::{Call, Done};
-use crate::data::expire::TimeForm;
+use crate::data::expire::{TimeForm, end};
 use crate::data::number::integer_argument;
 use crate::data::outcome::delete;
 use crate::data::string::{STRING, WRITE_FAST, WRITE_GROW, WRITE_GROW_FAST, value_reply};
 use crate::data::{Classes, Context, Expiry, Flags, KeyUse, Outcome, Reply, Row, Spec, Value};
+
+/// SET in Valkey.
+pub(in crate::data) const IF_EQUAL: &[Row] = &[Row {
+    spec: Spec {
+        name: "set",
+        arity: -3,
+        flags: WRITE_GROW.with(Flags::MAY_GIVE_OLD),
+        usage: "key value [NX|XX|IFEQ comparison-value] [GET] [EX seconds|PX milliseconds|\
+                EXAT unix-time-seconds|PXAT unix-time-milliseconds|KEEPTTL]",
+        summary: "Set the string value of a key",
+        uses: &[KeyUse::SETS],
+        ..STRING
+    },
+    run: set,
+}];
+
+/// What only Valkey 9 has.
+pub(in crate::data) const DELETE_IF_EQUAL: &[Row] = &[Row {
+    spec: Spec {
+        name: "delifeq",
+        arity: 3,
+        flags: WRITE_FAST,
+        usage: "key value",
+        summary: "Delete a key if it holds this string",
+        since: "9.0.0",
+        uses: &[KeyUse::DELETES],
+        ..STRING
+    },
+    run: |call| {
+        let (key, value) = (&call.args[1], &call.args[2]);
+        if call.text(key)? != Some(value) {
+            return Ok(Reply::Integer(0).into());
+        }
+        call.remove(key);
+        call.notify(Classes::GENERIC, "del", key);
+        Ok(Outcome::changed(Reply::Integer(1), key, delete(key)))
+    },
+}];
 
 /// SETEX and PSETEX.
 const WITH_TIME: Spec = Spec { arity: 4, flags: WRITE_GROW, uses: &[KeyUse::REPLACES], ..STRING };
@@ -124,6 +162,8 @@ impl Lifetime {
 
 struct Options {
     condition: Condition,
+    /// What the key has to hold.
+    expected: Option<Bytes>,
     answer: Answer,
     lifetime: Lifetime,
 }
@@ -132,16 +172,29 @@ struct Options {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Grammar {
     Set,
+    /// With the option IFEQ.
+    SetIfEqual,
     Getex,
 }
 
 fn parse_options(words: &[Bytes], grammar: Grammar) -> Result<Options, Reply> {
-    let mut options =
-        Options { condition: Condition::Always, answer: Answer::Ok, lifetime: Lifetime::Unsaid };
+    let mut options = Options {
+        condition: Condition::Always,
+        expected: None,
+        answer: Answer::Ok,
+        lifetime: Lifetime::Unsaid,
+    };
     let mut words = words.iter();
     while let Some(word) = words.next() {
+        if grammar == Grammar::SetIfEqual && word.eq_ignore_ascii_case(b"IFEQ") {
+            if options.condition != Condition::Always || options.expected.is_some() {
+                return Err(Reply::syntax_error());
+            }
+            options.expected = Some(words.next().ok_or_else(Reply::syntax_error)?.clone());
+            continue;
+        }
         let taken = match grammar {
-            Grammar::Set => take_set_option(&mut options, word),
+            Grammar::Set | Grammar::SetIfEqual => take_set_option(&mut options, word),
             Grammar::Getex => take_persist(&mut options, word),
         };
         if taken.is_none() {
@@ -153,6 +206,7 @@ fn parse_options(words: &[Bytes], grammar: Grammar) -> Result<Options, Reply> {
 
 fn take_set_option(options: &mut Options, word: &[u8]) -> Option<()> {
     match word.to_ascii_uppercase().as_slice() {
+        b"NX" | b"XX" if options.expected.is_some() => return None,
         b"NX" if options.condition != Condition::IfPresent => {
             options.condition = Condition::IfMissing;
         }
@@ -194,7 +248,9 @@ fn take_time<'a>(
 
 fn set(call: &mut Call) -> Done {
     let (key, value) = (&call.args[1], &call.args[2]);
-    let options = parse_options(&call.args[3..], Grammar::Set)?;
+    let grammar =
+        if call.context.dialect().sets_if_equal { Grammar::SetIfEqual } else { Grammar::Set };
+    let options = parse_options(&call.args[3..], grammar)?;
     let expiry = options.lifetime.expiry(call.context, "set")?;
     let present = call.exists(key);
     let reply = match options.answer {
@@ -202,12 +258,23 @@ fn set(call: &mut Call) -> Done {
         Answer::OldValue => Some(value_reply(call, key)?),
     };
     let wanted = match options.condition {
+        Condition::Always if options.expected.is_some() => {
+            call.text(key)? == options.expected.as_ref()
+        }
         Condition::Always => true,
         Condition::IfMissing => !present,
         Condition::IfPresent => present,
     };
     if !wanted {
         return Ok(reply.unwrap_or(Reply::Null).into());
+    }
+    let is_over = |expiry| call.context.dialect().past_times_expire && call.context.is_due(expiry);
+    if expiry.is_some_and(is_over) {
+        let reply = reply.unwrap_or(Reply::ok());
+        return Ok(match present {
+            true => Outcome::changed(reply, key, end(call, key)),
+            false => reply.into(),
+        });
     }
     let text = Value::String(value.clone());
     match options.lifetime {
@@ -266,15 +333,16 @@ fn set_for(call: &mut Call, form: TimeForm, name: &str) -> Done {
 fn getex(call: &mut Call) -> Done {
     let key = &call.args[1];
     let options = parse_options(&call.args[2..], Grammar::Getex)?;
+    if call.context.dialect().times_come_first {
+        options.lifetime.expiry(call.context, "getex")?;
+    }
     let reply = value_reply(call, key)?;
     if reply == Reply::Null {
         return Ok(reply.into());
     }
     if let Some(expiry) = options.lifetime.expiry(call.context, "getex")? {
         let told = if call.context.is_due(expiry) {
-            call.remove(key);
-            call.notify(Classes::GENERIC, "del", key);
-            delete(key)
+            end(call, key)
         } else {
             call.keyspace.set_expiry(key, Some(expiry));
             call.notify(Classes::GENERIC, "expire", key);

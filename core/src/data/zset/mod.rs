@@ -27,7 +27,7 @@ use crate::data::object::{OBJECT_BYTES, SAMPLES, memory_of_text, size_class, sum
 use crate::data::sequence::named::{self, Named};
 use crate::data::sequence::{Item, Iter, Sequence};
 use crate::data::value::{Held, Kind};
-use crate::data::{Classes, Group, KeySpec, Outcome, Reply, Sizes, Spec};
+use crate::data::{Classes, Dialect, Group, KeySpec, Outcome, Reply, Sizes, Spec};
 use crate::words::sort_by;
 
 /// What most rows of sorted sets have in common.
@@ -47,7 +47,11 @@ impl Scored {
     /// How it stands to another one; zero and minus zero are equal.
     fn order(&self, score: f64, member: &[u8]) -> Ordering {
         let by_score = self.score.partial_cmp(&score).expect("a score is a number");
-        by_score.then_with(|| self.member[..].cmp(member))
+        by_score.then_with(|| {
+            // Both halves of a set share the bytes of a member: then nobody needs to read them.
+            let is_same = std::ptr::eq(&self.member[..], member);
+            if is_same { Ordering::Equal } else { self.member[..].cmp(member) }
+        })
     }
 }
 
@@ -134,8 +138,8 @@ impl Zset {
         sizes: &Sizes,
         choose: impl FnOnce(Option<f64>) -> (Option<f64>, R),
     ) -> R {
-        let known = self.scores.named_mut(member).map(Named::thing_mut);
-        let before = known.as_deref().copied();
+        let known = self.scores.named_mut(member).map(Named::entry_mut);
+        let before = known.as_ref().map(|(_, score)| **score);
         let (score, said) = choose(before);
         let Some(score) = score.filter(|&score| before != Some(score)) else { return said };
         if before.is_none()
@@ -145,9 +149,9 @@ impl Zset {
         }
         let score = self.form.stored(score);
         let scored = match known {
-            Some(known) => {
+            Some((name, known)) => {
                 let before = std::mem::replace(known, score);
-                Scored { score, ..self.leave(before, member) }
+                Scored { score, ..leave(&mut self.ranked, before, name) }
             }
             None => {
                 self.scores.put(Named::new(member.clone(), score));
@@ -160,15 +164,9 @@ impl Zset {
 
     /// Takes a member out; the score that it had.
     pub fn remove(&mut self, member: &[u8]) -> Option<f64> {
-        let score = self.scores.take(member)?.into_thing();
-        self.leave(score, member);
+        let (member, score) = self.scores.take(member)?.into_entry();
+        leave(&mut self.ranked, score, &member);
         Some(score)
-    }
-
-    /// Takes a member with this score out of the ranks.
-    fn leave(&mut self, score: f64, member: &[u8]) -> Scored {
-        let left = self.ranked.take_rank(rank_of(score), |known| known.order(score, member));
-        left.expect("who has a score has a rank")
     }
 
     /// Takes the members at these ranks out.
@@ -189,8 +187,8 @@ impl Zset {
 
     /// How many members have less than a member, and its score.
     pub fn rank(&self, member: &[u8]) -> Option<(usize, f64)> {
-        let score = self.score(member)?;
-        Some((self.place(score, member), score))
+        let (member, score) = self.scores.named(member)?.entry();
+        Some((self.place(*score, member), *score))
     }
 
     /// How many members come before the first of which this does not hold; it holds of the first
@@ -218,10 +216,17 @@ impl Zset {
     }
 
     fn packed(&self) -> Vec<u8> {
-        let scores: Vec<String> = self.iter().map(|one| packed_score(one.score)).collect();
+        let scores: Vec<String> =
+            self.iter().map(|one| packed_score(one.score, &Dialect::REDIS_7_0)).collect();
         let pairs = self.iter().zip(&scores);
         listpack::pack(pairs.flat_map(|(one, score)| [&one.member[..], score.as_bytes()]))
     }
+}
+
+/// Takes a member with this score out of the ranks.
+fn leave(ranked: &mut Sequence<Scored>, score: f64, member: &[u8]) -> Scored {
+    let left = ranked.take_rank(rank_of(score), |known| known.order(score, member));
+    left.expect("who has a score has a rank")
 }
 
 /// Puts members in the order of a sorted set.
@@ -230,12 +235,12 @@ fn sort_scored(members: &mut Vec<Scored>) {
 }
 
 /// A score as a listpack keeps it (`util.c: double2ll`).
-fn packed_score(score: f64) -> String {
+fn packed_score(score: f64, dialect: &Dialect) -> String {
     const WHOLE_MAX: f64 = (i64::MAX / 2) as f64;
     if score.abs() <= WHOLE_MAX && score.fract() == 0.0 {
         return (score as i64).to_string();
     }
-    format_double(score)
+    dialect.double(score)
 }
 
 /// From which end members are counted.

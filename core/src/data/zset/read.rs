@@ -7,11 +7,10 @@
 use super::span::{By, Span};
 use super::{Direction, Form, Scored, ZSET, Zset, packed_score};
 use crate::data::execute::{Call, Done};
-use crate::data::number::format_double;
 use crate::data::scan::{Entry, SCAN_MEMBERS, scan_members, table_page};
 use crate::data::sequence::named::Named;
 use crate::data::string::READ_FAST;
-use crate::data::{Group, KeyUse, Reply, Row, Spec};
+use crate::data::{Dialect, Group, KeyUse, Reply, Row, Spec, format_double};
 
 /// What commands that look at a sorted set have in common.
 const READ: Spec = Spec { arity: 3, flags: READ_FAST, uses: &[KeyUse::LOOKS_AT], ..ZSET };
@@ -108,7 +107,10 @@ pub(in crate::data) const ROWS: &[Row] = &[
             group: Group::SortedSet,
             ..SCAN_MEMBERS
         },
-        run: |call| scan_members(call, page),
+        run: |call| {
+            let dialect = call.context.dialect();
+            scan_members(call, |zset, cursor, count| page(zset, cursor, count, dialect))
+        },
     },
 ];
 
@@ -138,9 +140,52 @@ fn count(call: &mut Call, by: By) -> Done {
     Ok(Reply::Integer(count as i64).into())
 }
 
-fn page(zset: &Zset, cursor: u64, count: usize) -> (Vec<Entry>, u64) {
+/// ZRANK and ZREVRANK since Redis 7.2.
+pub(in crate::data) const WITH_SCORE: &[Row] = &[
+    Row {
+        spec: Spec {
+            name: "zrank",
+            arity: -3,
+            usage: "key member [WITHSCORE]",
+            summary: "Get the place of a member, counted from the least score",
+            since: "2.0.0",
+            uses: &[KeyUse::READS],
+            ..READ
+        },
+        run: |call| rank_and_score(call, Direction::Up),
+    },
+    Row {
+        spec: Spec {
+            name: "zrevrank",
+            arity: -3,
+            usage: "key member [WITHSCORE]",
+            summary: "Get the place of a member, counted from the greatest score",
+            since: "2.0.0",
+            uses: &[KeyUse::READS],
+            ..READ
+        },
+        run: |call| rank_and_score(call, Direction::Down),
+    },
+];
+
+fn rank_and_score(call: &mut Call, direction: Direction) -> Done {
+    match &call.args[3..] {
+        [] => return rank(call, direction),
+        [word] if word.eq_ignore_ascii_case(b"WITHSCORE") => {}
+        _ => return Err(Reply::syntax_error()),
+    }
+    let (key, member) = (&call.args[1], &call.args[2]);
+    let zset = call.get::<Zset>(key)?;
+    let found = zset.and_then(|zset| Some((zset.len(), zset.rank(member)?)));
+    let Some((len, (place, score))) = found else { return Ok(Reply::NullArray.into()) };
+    let place = if direction == Direction::Up { place } else { len - 1 - place };
+    Ok(Reply::Array(vec![Reply::Integer(place as i64), Reply::Double(score)]).into())
+}
+
+fn page(zset: &Zset, cursor: u64, count: usize, dialect: &Dialect) -> (Vec<Entry>, u64) {
     if zset.form == Form::Listpack {
-        let entry = |one: &Scored| (one.member.clone(), Some(packed_score(one.score).into()));
+        let entry =
+            |one: &Scored| (one.member.clone(), Some(packed_score(one.score, dialect).into()));
         return (zset.iter().map(entry).collect(), 0);
     }
     let (places, next) = table_page(&zset.scores, cursor, count);

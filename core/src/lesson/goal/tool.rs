@@ -42,6 +42,10 @@ impl Tool {
         if is_command(&words) {
             return Ok(Tool::Command(words));
         }
+        // The whole build knows more commands.
+        if !crate::data::IS_WHOLE {
+            crate::data::lacked();
+        }
         let verbs = VERBS.iter().filter(|verb| !is_free_verb(verb.example)).map(|verb| verb.name);
         let help = match nearest(text, verbs) {
             Some(near) => format!("did you mean `{near}`?"),
@@ -69,7 +73,7 @@ fn is_command(words: &[String]) -> bool {
 
 fn is_family(name: &str) -> bool {
     let is_of_it = |(family, _): (&str, &str)| family.eq_ignore_ascii_case(name);
-    crate::node::specs().any(|spec| spec.name.split_once('|').is_some_and(is_of_it))
+    crate::node::specs_ever().any(|spec| spec.name.split_once('|').is_some_and(is_of_it))
 }
 
 /// Whether a call begins with these words. A command and its subcommand may be in any case.

@@ -9,7 +9,9 @@ use bytes::Bytes;
 use crate::data::{self, Flags, Group, Reply, Spec};
 use crate::server::Server;
 use crate::server::client::{Mute, Spared};
-use crate::server::commands::{ANY_DATA, CONNECTED, Done, Run, ServerRow, help, wrong_subcommand};
+use crate::server::commands::{
+    ANY_DATA, CONNECTED, Done, Run, ServerRow, help, typed, wrong_subcommand,
+};
 use crate::server::connection::Answer;
 use crate::server::pause::{Kind, Purpose};
 use crate::server::tracking::command;
@@ -109,6 +111,36 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[
     },
 ];
 
+/// What libraries tell of themselves. Nothing depends on it, and nobody is told.
+pub(in crate::server) const SINCE_7_2: &[ServerRow] = &[
+    ServerRow {
+        spec: spec(
+            "client|setinfo",
+            4,
+            "<LIB-NAME libname|LIB-VER libver>",
+            "Tell which library this client uses.",
+        )
+        .since("7.2.0"),
+        run: Run::Reply(|_, _, args| {
+            let is_known =
+                [&b"lib-name"[..], b"lib-ver"].contains(&&args[2].to_ascii_lowercase()[..]);
+            if !is_known {
+                let option = typed(&args[2]);
+                return Err(Reply::error(format!("ERR Unrecognized option '{option}'")));
+            }
+            check_name(&args[3]).map(|()| Reply::ok())
+        }),
+    },
+    ServerRow {
+        spec: spec("client|no-touch", 3, "<ON|OFF>", "Have no use of keys remembered.")
+            .since("7.2.0"),
+        run: Run::Reply(|_, _, args| match &args[2].to_ascii_lowercase()[..] {
+            b"on" | b"off" => Ok(Reply::ok()),
+            _ => Err(Reply::syntax_error()),
+        }),
+    },
+];
+
 fn get_name(server: &mut Server, conn: ConnId, _: &[Bytes]) -> Result<Reply, Reply> {
     let name = &server.client(conn).expect(CONNECTED).name;
     Ok(if name.is_empty() { Reply::Null } else { Reply::Bulk(name.clone()) })
@@ -144,7 +176,7 @@ fn pause(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply>
 
 /// A number of milliseconds as the moment that it means, in ms; 0 means no moment. A sum that is
 /// too great is negative, as in Redis (`timeout.c: getTimeoutFromObjectOrReply`).
-pub(in crate::server) fn read_timeout(text: &[u8], now_ms: u64) -> Result<i64, Reply> {
+pub fn read_timeout(text: &[u8], now_ms: u64) -> Result<i64, Reply> {
     match data::parse_integer(text) {
         None => Err(Reply::error("ERR timeout is not an integer or out of range")),
         Some(..0) => Err(Reply::error("ERR timeout is negative")),

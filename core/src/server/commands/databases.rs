@@ -59,18 +59,31 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[
 
 const OUT_OF_RANGE: &str = "ERR DB index is out of range";
 
+/// How many databases there are; a server alone has one here.
+pub(in crate::server) fn count(server: &Server) -> i64 {
+    if server.config.cluster_enabled.is_on() { server.profile().databases } else { 1 }
+}
+
+/// The setting `databases`.
+pub(in crate::server) fn shown(server: &Server) -> i64 {
+    if server.config.cluster_enabled.is_on() { server.profile().databases_shown } else { 1 }
+}
+
+/// Whether a cluster is the reason why there is no other database.
+fn refuses(server: &Server) -> bool {
+    server.config.cluster_enabled.is_on() && !server.profile().databases_are_counted
+}
+
 fn select(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     match data::int_argument(&args[1])? {
         0 => Ok(Reply::ok()),
-        _ if server.config.cluster_enabled.is_on() => {
-            Err(Reply::error("ERR SELECT is not allowed in cluster mode"))
-        }
+        _ if refuses(server) => Err(Reply::error("ERR SELECT is not allowed in cluster mode")),
         _ => Err(Reply::error(OUT_OF_RANGE)),
     }
 }
 
 fn move_key(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
-    if server.config.cluster_enabled.is_on() {
+    if refuses(server) {
         return Err(Reply::error("ERR MOVE is not allowed in cluster mode"));
     }
     Err(Reply::error(match data::int_argument(&args[2])? {

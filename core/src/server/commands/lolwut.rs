@@ -24,11 +24,12 @@ pub(in crate::server) const ROWS: &[ServerRow] = &seldom([ServerRow {
     run: Run::Reply(lolwut),
 }]);
 
-fn lolwut(_: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
+fn lolwut(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     if let [_, word, version, ..] = args
         && word.eq_ignore_ascii_case(b"version")
     {
         data::integer_argument(version)?;
     }
-    Ok(Reply::verbatim("Redis ver. 7.0.15\n"))
+    let release = server.profile().speech.release;
+    Ok(Reply::verbatim(format!("Redis ver. {release}\n")))
 }

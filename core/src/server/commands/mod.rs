@@ -1,6 +1,7 @@
 //! The commands that need a server, as rows; with those of `data` and those of the server's mode
 //! they are one registry.
 
+pub(in crate::server) mod additions;
 pub(in crate::server) mod catalogue;
 pub(in crate::server) mod client;
 pub(in crate::server) mod client_memory;
@@ -136,6 +137,14 @@ pub fn specs() -> impl Iterator<Item = &'static Spec> {
 /// that may be in a stream of writes.
 pub(in crate::server) fn find(args: &[Bytes], mode: Option<&dyn Mode>) -> Result<Command, Reply> {
     let name = args.first().expect("a call has a name");
+    if data::IS_WHOLE
+        && let Some(mode) = mode.filter(|mode| !mode.keeps(name))
+    {
+        return mode.find(args).map(Command::Mode);
+    }
+    if let Some(command) = mode.and_then(|mode| mode.additions().find(args)) {
+        return Ok(command);
+    }
     if let Some(row) = data::row(name) {
         return Ok(Command::Data(row));
     }

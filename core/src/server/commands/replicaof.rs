@@ -1,20 +1,21 @@
 //! Commands that hand out the roles of master and replica.
 //!
 //! The rule (Redis 7.0, `replication.c: replicaofCommand, failoverCommand`): a cluster hands out
-//! its roles itself, so a node refuses these, whatever their arguments are. How we differ: a server
-//! without a cluster has no replicas and becomes none, and says so.
+//! its roles itself, so a node refuses these, whatever their arguments are. What a server without a
+//! cluster does is in `own_role` and `swap_roles`.
 
 use bytes::Bytes;
 
-use crate::data::{self, Flags, Group, Reply, Spec};
+use crate::data::{self, Flags, Group, IS_WHOLE, Reply, Spec};
 use crate::server::Server;
 use crate::server::commands::{Run, ServerRow};
+use crate::server::replication::{own_role, swap_roles};
 use crate::words::ConnId;
 
 const fn spec(name: &'static str, arity: i32, usage: &'static str, since: &'static str) -> Spec {
     const COMMON: Spec = Spec {
         flags: Flags::ADMIN.with(Flags::NOSCRIPT).with(Flags::STALE),
-        summary: "Not in cluster mode.",
+        summary: "Change which server is the master; not in cluster mode.",
         group: Group::Server,
         ..Spec::BLANK
     };
@@ -37,48 +38,18 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[
     },
 ];
 
-fn fail_over(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
+fn fail_over(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     if server.config.cluster_enabled.is_on() {
         return Err(Reply::error(
             "ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.",
         ));
     }
-    let is = |arg: &Bytes, word: &str| arg.eq_ignore_ascii_case(word.as_bytes());
-    if let [_, word] = args
-        && is(word, "abort")
-    {
-        return Err(Reply::error("ERR No failover in progress."));
-    }
-    let mut words = &args[1..];
-    let mut said: Vec<&Bytes> = Vec::new();
-    while let [word, rest @ ..] = words {
-        let is_new = !said.iter().any(|known| known.eq_ignore_ascii_case(word));
-        said.push(word);
-        words = match rest {
-            _ if !is_new => return Err(Reply::syntax_error()),
-            [timeout, rest @ ..] if is(word, "timeout") => {
-                if data::integer_argument(timeout)? <= 0 {
-                    return Err(Reply::error("ERR FAILOVER timeout must be greater than 0"));
-                }
-                rest
-            }
-            [_, port, rest @ ..] if is(word, "to") => data::integer_argument(port).map(|_| rest)?,
-            rest if is(word, "force") => rest,
-            _ => return Err(Reply::syntax_error()),
-        };
-    }
-    Err(Reply::error("ERR FAILOVER requires connected replicas."))
+    if IS_WHOLE { swap_roles::command(server, conn, args) } else { Err(data::lacked()) }
 }
 
-fn replicate(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
+fn replicate(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     if server.config.cluster_enabled.is_on() {
         return Err(Reply::error("ERR REPLICAOF not allowed in cluster mode."));
     }
-    if args[1].eq_ignore_ascii_case(b"no") && args[2].eq_ignore_ascii_case(b"one") {
-        return Ok(Reply::ok());
-    }
-    Err(Reply::error(match data::parse_integer(&args[2]) {
-        Some(0..=65_535) => "ERR hashslot simulates replicas in a cluster only",
-        Some(_) | None => "ERR Invalid master port",
-    }))
+    if IS_WHOLE { own_role::command(server, conn, args) } else { Err(data::lacked()) }
 }

@@ -1,6 +1,6 @@
 //! ROLE and HELLO (Redis 7.0, `replication.c: roleCommand`, `networking.c: helloCommand`).
 
-use crate::data::Reply;
+use crate::data::{IS_WHOLE, Reply};
 use crate::server::Server;
 use crate::server::commands::CONNECTED;
 use crate::server::replication::LinkPhase;
@@ -38,13 +38,26 @@ fn master_role(server: &Server, client: ConnId) -> Reply {
 pub(in crate::server) fn hello(server: &Server, conn: ConnId) -> Reply {
     let (replica, client) = (server.is_replica(), server.client(conn).expect(CONNECTED));
     let field = |name: &'static str, value: Reply| (Reply::bulk(name), value);
-    Reply::Map(vec![
-        field("server", Reply::bulk("redis")),
-        field("version", Reply::bulk("7.0.15")),
+    let speech = server.profile().speech;
+    let modules = speech.modules.iter().map(|&(name, path)| {
+        Reply::Map(vec![
+            field("name", Reply::bulk(name)),
+            field("ver", Reply::Integer(1)),
+            field("path", Reply::bulk(path)),
+            field("args", Reply::Array(Vec::new())),
+        ])
+    });
+    let mut fields = vec![
+        field("server", Reply::bulk(speech.name)),
+        field("version", Reply::bulk(speech.release)),
         field("proto", Reply::Integer(client.resp().into())),
         field("id", Reply::Integer(client.id as i64)),
         field("mode", Reply::bulk(server.config.mode_name())),
         field("role", Reply::bulk(if replica { "replica" } else { "master" })),
-        field("modules", Reply::Array(Vec::new())),
-    ])
+        field("modules", Reply::Array(modules.collect())),
+    ];
+    if IS_WHOLE && server.config.sentinel.is_on() {
+        fields.retain(|(name, _)| *name != Reply::bulk("role"));
+    }
+    Reply::Map(fields)
 }

@@ -11,10 +11,13 @@
 //! persistence and latency, and for nothing else. Some rows are only kept and shown, nothing reads
 //! them; `docs/FIDELITY.md` lists them.
 
+pub mod broken_rule;
 pub(super) mod call;
 pub mod profile;
 mod rows;
+mod speech;
 mod value;
+pub mod version;
 
 pub use value::Switch;
 pub(super) use value::parse_size;
@@ -22,8 +25,8 @@ pub(super) use value::parse_size;
 use super::acl::Users;
 use super::memory::policy::{Order, Policy};
 use super::persistence::Fsync;
-use crate::data::{Classes, DATABASES, Integers, Sizes, Uses};
-use crate::words::Few;
+use crate::data::{Classes, Integers, Sizes, Uses};
+use crate::words::{Addr, Few};
 use value::Entry;
 
 /// The settings of one node.
@@ -31,6 +34,10 @@ use value::Entry;
 pub struct Config {
     /// `cluster-enabled`: whether the server is a node of a cluster from its start on.
     pub cluster_enabled: Switch,
+    /// Whether the process was started with `--sentinel`.
+    pub sentinel: Switch,
+    /// `replicaof`: the master of a server without a cluster.
+    pub replica_of: Option<Addr>,
     /// `cluster-node-timeout`, in milliseconds.
     pub node_timeout_ms: u64,
     /// `cluster-replica-validity-factor`; 0 lets a replica with data of any age stand for election.
@@ -123,6 +130,8 @@ impl Default for Config {
     fn default() -> Config {
         Config {
             cluster_enabled: Switch::Yes,
+            sentinel: Switch::No,
+            replica_of: None,
             node_timeout_ms: 15_000,
             replica_validity_factor: 10,
             migration_barrier: 1,
@@ -196,14 +205,13 @@ impl Config {
         entry.row.read(self).parse().expect("only whole numbers are accepted")
     }
 
-    /// What a server calls itself: a node of a cluster, or one that stands alone.
+    /// What a server calls itself: a node of a cluster, a Sentinel, or one that stands alone.
     pub(super) fn mode_name(&self) -> &'static str {
-        if self.cluster_enabled.is_on() { "cluster" } else { "standalone" }
-    }
-
-    /// `databases`: how many there are.
-    pub(super) fn databases(&self) -> i64 {
-        if self.cluster_enabled.is_on() { DATABASES } else { 1 }
+        match (self.cluster_enabled, self.sentinel) {
+            (Switch::Yes, _) => "cluster",
+            (Switch::No, Switch::Yes) => "sentinel",
+            (Switch::No, Switch::No) => "standalone",
+        }
     }
 
     /// What is remembered of the uses of keys.

@@ -7,6 +7,7 @@ use super::value::{Kind, Place, Row, parse_size};
 use super::{Config, Endpoint, Switch};
 use crate::data::Classes;
 use crate::server::Server;
+use crate::server::commands::databases;
 use crate::server::memory::policy::Policy;
 use crate::server::persistence::{Fsync, check_save_points};
 
@@ -202,7 +203,13 @@ pub(super) static ROWS: &[Row] = &[
         place: Place::Choice(ENDPOINTS, |config| config.preferred_endpoint as usize, set_endpoint),
     },
     // Replication.
-    alias("slaveof", fixed("replicaof", "")),
+    alias(
+        "slaveof",
+        own("replicaof", |server| match server.config.replica_of {
+            Some(master) if crate::data::IS_WHOLE => format!("{} {}", master.ip, master.port),
+            Some(_) | None => String::new(),
+        }),
+    ),
     alias(
         "repl-ping-slave-period",
         number("repl-ping-replica-period", SECONDS_FROM_ONE, |config| {
@@ -324,7 +331,7 @@ pub(super) static ROWS: &[Row] = &[
     // The process and its clients.
     Row { name: "port", alias: None, kind: Kind::Number(0, 65_535), place: Place::Port },
     shown("bind", Kind::Text(addresses), "* -::*"),
-    own("databases", |server| server.config.databases().to_string()),
+    own("databases", |server| databases::shown(server).to_string()),
     fixed("daemonize", "no"),
     fixed("io-threads", "1"),
     fixed("tcp-backlog", "511"),

@@ -76,7 +76,11 @@ impl Section {
 /// The sections that are named; `words` are the arguments after INFO.
 pub(in crate::server) fn server_info(server: &Server, mode: &dyn Mode, words: &[Bytes]) -> Reply {
     let default = [Bytes::from_static(b"default")];
-    let words = if words.is_empty() { &default } else { words };
+    Reply::verbatim(info_text(server, mode, if words.is_empty() { &default } else { words }))
+}
+
+/// The text of the sections that these words mean.
+pub fn info_text(server: &Server, mode: &dyn Mode, words: &[Bytes]) -> String {
     let mut lines = Lines(String::new());
     for section in SECTIONS.iter().filter(|section| words.iter().any(|w| section.is_meant_by(w))) {
         if !lines.0.is_empty() {
@@ -85,5 +89,5 @@ pub(in crate::server) fn server_info(server: &Server, mode: &dyn Mode, words: &[
         lines.text(&format!("# {}\r\n", section.title));
         (section.write)(server, mode, &mut lines);
     }
-    Reply::verbatim(lines.0)
+    lines.0
 }

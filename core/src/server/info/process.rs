@@ -14,16 +14,25 @@ pub(super) fn server(server: &Server, _: &dyn Mode, lines: &mut Lines) {
     const LRU_BITS: u32 = 24;
     let up_s = server.process.uptime_s(server.now);
     let port = server.listens_at.port;
-    lines.line("redis_version", "7.0.15");
+    let speech = server.profile().speech;
+    lines.line("redis_version", speech.redis_version);
+    if speech.tells_name {
+        lines.line("server_name", speech.name);
+        lines.line(&format!("{}_version", speech.name), speech.release);
+        lines.line(&format!("{}_release_stage", speech.name), "ga");
+    }
     lines.line("redis_git_sha1", "00000000");
     lines.line("redis_git_dirty", 0);
-    lines.line("redis_build_id", "ae4d7c971a948f0");
-    lines.line("redis_mode", server.config.mode_name());
+    lines.line("redis_build_id", speech.build_id);
+    let mode = if speech.tells_name { "server_mode" } else { "redis_mode" };
+    lines.line(mode, server.config.mode_name());
     lines.line("os", "Linux 6.1.0 x86_64");
     lines.line("arch_bits", 64);
     lines.line("monotonic_clock", "POSIX clock_gettime");
     lines.line("multiplexing_api", "epoll");
-    lines.line("atomicvar_api", "c11-builtin");
+    if !speech.tells_name {
+        lines.line("atomicvar_api", "c11-builtin");
+    }
     lines.line("gcc_version", "12.2.0");
     lines.line("process_id", process_id(port, server.process.incarnation()));
     lines.line("process_supervised", "no");
@@ -34,10 +43,19 @@ pub(super) fn server(server: &Server, _: &dyn Mode, lines: &mut Lines) {
     lines.line("uptime_in_days", up_s / DAY_S);
     lines.line("hz", 10);
     lines.line("configured_hz", 10);
+    if speech.tells_name {
+        lines.line("clients_hz", 10);
+    }
     lines.line("lru_clock", server.now.seconds() % (1 << LRU_BITS));
     lines.line("executable", "/usr/bin/redis-server");
     lines.line("config_file", "/etc/redis/redis.conf");
     lines.line("io_threads_active", 0);
+    if speech.tells_name {
+        lines.line("availability_zone", "");
+    }
+    if speech.tells_listeners {
+        lines.line("listener0", format_args!("name=tcp,bind=*,bind=-::*,port={port}"));
+    }
 }
 
 pub(super) fn cluster(server: &Server, _: &dyn Mode, lines: &mut Lines) {

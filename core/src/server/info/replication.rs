@@ -5,8 +5,8 @@
 
 use super::Lines;
 use crate::server::address::ip_text;
-use crate::server::replication::LinkPhase;
 use crate::server::replication::source::Source;
+use crate::server::replication::{LinkPhase, swap_roles};
 use crate::server::{Mode, Server};
 
 pub(super) fn replication(server: &Server, _: &dyn Mode, lines: &mut Lines) {
@@ -23,18 +23,23 @@ pub(super) fn replication(server: &Server, _: &dyn Mode, lines: &mut Lines) {
         let good = server.replication.good_replicas(server.now, lag_max);
         lines.line("min_slaves_good_slaves", good);
     }
+    let tells_waiting = server.profile().speech.tells_waiting_replicas;
     for (place, replica) in replicas.iter().enumerate() {
         lines.line(
             &format!("slave{place}"),
             format_args!(
-                "ip={},port={},state={},offset={},lag={}",
+                "ip={},port={},state={},offset={},lag={}{}",
                 replica.addr.ip,
                 replica.addr.port,
                 replica.state.name(),
                 replica.acked,
-                replica.lag_s
+                replica.lag_s,
+                if tells_waiting { ",type=replica" } else { "" }
             ),
         );
+    }
+    if tells_waiting {
+        lines.line("replicas_waiting_psync", 0);
     }
     history_lines(server, lines);
 }
@@ -51,6 +56,7 @@ fn master_lines(server: &Server, source: &Source, lines: &mut Lines) {
     lines.line("master_sync_in_progress", u8::from(source.phase == LinkPhase::Sync));
     lines.line("slave_read_repl_offset", offset);
     lines.line("slave_repl_offset", offset);
+    server.profile().speech.sync_buffers.iter().for_each(|name| lines.line(name, 0));
     if source.phase == LinkPhase::Sync {
         sync_lines(lines);
     }
@@ -76,7 +82,7 @@ fn history_lines(server: &Server, lines: &mut Lines) {
     let replication = &server.replication;
     let nobody = || "0".repeat(40);
     let second = replication.previous;
-    lines.line("master_failover_state", "no-failover");
+    lines.line("master_failover_state", swap_roles::swap_state(server));
     lines.line("master_replid", replication.replid);
     lines.line("master_replid2", second.map_or_else(nobody, |(id, _)| id.to_string()));
     lines.line("master_repl_offset", replication.offset);

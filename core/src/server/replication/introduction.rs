@@ -124,6 +124,9 @@ fn sync(server: &mut Server, conn: ConnId, asked: Asked, want: Option<(ReplId, u
     if server.replication.has_replica(conn) {
         return Ok(Answer::Nothing);
     }
+    if server.swap.get().is_some() {
+        return Err(Reply::error("NOMASTERLINK Can't SYNC while failing over"));
+    }
     if server.replication.source.is_some() && !server.replication.is_connected() {
         return Err(Reply::error("NOMASTERLINK Can't SYNC while not connected with my master"));
     }
@@ -216,6 +219,7 @@ impl Introduction {
             | Part::Capa
             | Part::Ok
             | Part::Psync { .. }
+            | Part::Swap { .. }
             | Part::Ack { .. } => Bytes::new(),
         }
     }

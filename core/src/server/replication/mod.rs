@@ -12,12 +12,16 @@
 //! `attached` a replica of a master, `acks` how far the replicas are; `introduction` is about
 //! replicas that are no simulated nodes. What differs from the real server: the snapshot is handed
 //! over whole, in no time of its own.
+//!
+//! Without a cluster, `own_role` (REPLICAOF) and `swap_roles` (FAILOVER) say who follows whom.
 
 pub(in crate::server) mod acks;
 pub(in crate::server) mod attached;
 pub(in crate::server) mod backlog;
 pub(in crate::server) mod introduction;
+pub(in crate::server) mod own_role;
 pub(in crate::server) mod source;
+pub(in crate::server) mod swap_roles;
 
 use acks::Acks;
 use attached::Replica;

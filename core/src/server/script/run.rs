@@ -20,11 +20,12 @@ use super::lua::{Host, Told};
 use super::random::Random;
 use crate::data::{Abilities, Args, Flags, Protocol, Reply, Seen, Spec};
 use crate::server::acl::Lack;
+use crate::server::call::refusals;
 use crate::server::commands::{self, Asked, Command};
 use crate::server::connection::Answer;
 use crate::server::memory::evict::Room;
 use crate::server::mode::Mode;
-use crate::server::{Server, acl, refusals};
+use crate::server::{Server, acl};
 use crate::words::{ConnId, Slot, slot_of_key};
 
 /// Whether a script may change keys.

@@ -11,11 +11,12 @@ use super::lua::{Counted, End, Ended, Told};
 use super::run::{Rights, Run, Wrote};
 use super::store::Phase;
 use crate::data::{Abilities, Protocol, Reply};
+use crate::server::Server;
+use crate::server::call::refusals;
 use crate::server::commands::Done;
 use crate::server::connection::Answer;
 use crate::server::memory::evict::Room;
 use crate::server::mode::Mode;
-use crate::server::{Server, refusals};
 use crate::words::{ConnId, slot_of_key};
 
 /// Who wants what to run.

@@ -23,6 +23,11 @@ fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
         Fact::RankRaised { rank, added_ms } => {
             by.say("rank-raised").with("rank", rank).with("added", spoken_ms(*added_ms))
         }
+        Fact::ElectionMoved { rank, shards, left_ms } => by
+            .say("election-moved")
+            .with("rank", rank)
+            .with("shards", counted(*shards, "shard"))
+            .with("left", spoken_ms(*left_ms)),
         Fact::ElectionImpossible { master, why } => impossible(*master, *why, by),
         Fact::ElectionStalled { why, .. } => {
             by.say("election-stalled").with("why", why.log_text().unwrap_or_default())
@@ -71,6 +76,7 @@ fn impossible(master: NodeId, why: ElectionImpossible, by: &Speaker) -> Sentence
 fn refused(to: NodeId, why: VoteRefused, by: &Speaker) -> Sentence {
     match why {
         VoteRefused::NoSlots => return by.say("vote-refused-slots"),
+        VoteRefused::JustStarted => by.say("vote-refused-started"),
         VoteRefused::OldEpoch { request, mine } => {
             by.say("vote-refused-epoch").with("request", request).with("mine", mine)
         }
@@ -100,6 +106,7 @@ fn rule(fact: &Fact) -> Option<&'static str> {
         Fact::ElectionStalled { .. } => rules::HINDRANCE,
         Fact::ElectionScheduled { .. }
         | Fact::RankRaised { .. }
+        | Fact::ElectionMoved { .. }
         | Fact::ElectionImpossible { .. }
         | Fact::ElectionStarted { .. }
         | Fact::ElectionWon { .. }
@@ -139,6 +146,7 @@ fn lines(fact: &Fact) -> Vec<Line> {
 fn denied(why: VoteRefused) -> Option<String> {
     Some(match why {
         VoteRefused::NoSlots => return None,
+        VoteRefused::JustStarted => "it is not safe to vote in this moment".to_owned(),
         VoteRefused::OldEpoch { request, mine } => {
             format!("reqEpoch ({request}) < curEpoch({mine})")
         }
@@ -162,6 +170,10 @@ const WORDS: Words = &[
         "{node} gives up its election for epoch {epoch}: {have}, {needed} needed.",
     ),
     ("election-expired-wait", "{node} may try again in {left}."),
+    (
+        "election-moved",
+        "{node} has rank {rank} and lets {shards} with a failed master go first: it waits {left}.",
+    ),
     ("election-no-failover", "{node} does not ask for votes: cluster-replica-no-failover is yes."),
     ("election-no-slots", "{node} does not ask for votes: {peer} owned no slots."),
     ("election-scheduled", "{node} will ask for votes in {delay} (rank {rank}, offset {offset})."),
@@ -190,6 +202,7 @@ const WORDS: Words = &[
         "{node} refuses {peer} its vote: slot {slot} has epoch {owner}, and {request} is older.",
     ),
     ("vote-refused-slots", "{node} has no vote: only masters with slots vote."),
+    ("vote-refused-started", "{node} refuses {peer} its vote: it has only just started."),
     ("vote-refused-twice", "{node} refuses {peer} its vote: it already voted in epoch {epoch}."),
     ("vote-refused-unknown", "{node} refuses its vote: it does not know the master of {peer}."),
     ("vote-refused-up", "{node} refuses {peer} its vote: it has not marked {master} as FAIL."),

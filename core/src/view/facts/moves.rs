@@ -5,7 +5,7 @@ use crate::node::{Fact, ImportReason, MigrationFailure};
 use crate::view::log::{Line, WARNING};
 use crate::view::rules;
 use crate::view::sentence::{Sentence, Words, counted};
-use crate::words::Slot;
+use crate::words::{NodeId, Slot};
 
 pub(super) const ACCOUNT: Account = Account { sentence, words: WORDS, rule, lines };
 
@@ -13,6 +13,10 @@ fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
     let keys = |key: &str, slot: &Slot, to_port: &u16, count: &u64| {
         let say = by.say(key).with("slot", slot).with("peer", to_port);
         say.with("keys", counted(*count, "key"))
+    };
+    let slots = |key: &str, count: &u16, first: &Slot, to: &NodeId| {
+        let say = by.say(key).with("slots", counted(u64::from(*count), "slot"));
+        say.with("slot", first).with("peer", by.name(*to))
     };
     match fact {
         Fact::SlotMigrating { slot, to } => {
@@ -41,6 +45,8 @@ fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
         }
         .with("slot", slot)
         .with("peer", to_port),
+        Fact::SlotsLeaving { count, first, to } => slots("slots-leaving", count, first, to),
+        Fact::SlotsKept { count, first, to } => slots("slots-kept", count, first, to),
         other => unreachable!("{other:?} is no fact about moving slots"),
     }
 }
@@ -56,7 +62,9 @@ fn rule(fact: &Fact) -> Option<&'static str> {
         Fact::SlotMigrating { .. }
         | Fact::SlotImporting { .. }
         | Fact::SlotClosed { .. }
-        | Fact::SlotGiven { .. } => rules::COMMAND,
+        | Fact::SlotGiven { .. }
+        | Fact::SlotsLeaving { .. }
+        | Fact::SlotsKept { .. } => rules::COMMAND,
         _ => return None,
     })
 }
@@ -89,4 +97,6 @@ const WORDS: Words = &[
     ),
     ("slot-migrating", "{node} marks slot {slot} as migrating to {peer}."),
     ("slot-taken-for-keys", "{node} has keys of slot {slot}, which has no owner, and takes it."),
+    ("slots-kept", "{node} stops moving {slots} to {peer}, and still owns slot {slot}."),
+    ("slots-leaving", "{node} begins to move {slots} to {peer}, starting with slot {slot}."),
 ];

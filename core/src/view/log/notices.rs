@@ -5,6 +5,7 @@
 
 use super::disk::{child, of_disk};
 use super::lines::{Line, NOTICE, VERBOSE, WARNING, addr, link_ended, stale_claim};
+use crate::data::IS_WHOLE;
 use crate::node::{Gave, Held, Identity, NotContinued, Notice, Told};
 
 pub fn of_notice(notice: &Notice, port: u16) -> Vec<Line> {
@@ -17,6 +18,14 @@ pub fn of_notice(notice: &Notice, port: u16) -> Vec<Line> {
             [found, running("cluster", port)].concat()
         }
         Notice::StartedAlone => running("standalone", port),
+        Notice::StartedSentinel => NOTICE.says(format!("Running mode=sentinel, port={port}.")),
+        Notice::SameMaster if IS_WHOLE => NOTICE.says(
+            "REPLICAOF would result into synchronization with the master we are already connected \
+             with. No operation performed.",
+        ),
+        Notice::SwapAsked { replid } if IS_WHOLE => {
+            WARNING.says(format!("Failover request received for replid {replid}."))
+        }
         Notice::OwnAddress { ip } => {
             WARNING.says(format!("IP address for this node updated to {ip}"))
         }

@@ -383,7 +383,7 @@ impl Client {
 fn first_key(args: &[Bytes]) -> Option<&Bytes> {
     let name = args.first()?;
     let named = |spec: &&Spec| name.eq_ignore_ascii_case(spec.name.as_bytes());
-    node::specs().find(named)?.keys_of(args).next()
+    node::specs_ever().find(named)?.keys_of(args).next()
 }
 
 fn note(note: ClientNote) -> ClientEffect {

@@ -202,6 +202,13 @@ impl Paths {
         })
     }
 
+    /// From here on, messages take other times.
+    pub fn turn_dice(&mut self, fate: u64) {
+        for row in &mut self.dice {
+            Arc::make_mut(row).iter_mut().flatten().for_each(|dice| dice.turn(fate));
+        }
+    }
+
     pub fn cut(&mut self, from: ActorId, to: ActorId) {
         self.trouble.entry((from, to)).or_default().is_cut = true;
     }

@@ -4,8 +4,9 @@
 //! those stand there that differ from what nodes have by themselves.
 
 use super::super::Setup;
+use super::super::sentinels::COUNT_MAX;
 use super::text::{LoadError, TITLE, wrong};
-use crate::node::{Config, Switch};
+use crate::node::{BrokenRule, Config, Profile, Switch, Version};
 use crate::words::{Span, Time};
 
 /// As many nodes as a lesson may have, too.
@@ -42,6 +43,33 @@ const FIELDS: &[Field] = &[
             put(&mut setup.empty, bounded(text, 1_000))
         },
         read: |setup| empty(setup, Switch::No),
+    },
+    Field {
+        name: "sentinels",
+        write: |setup, text| {
+            setup.config.cluster_enabled = Switch::No;
+            put(&mut setup.sentinels, bounded(text, COUNT_MAX).filter(|&count| count > 0))
+        },
+        read: |setup| (setup.sentinels > 0).then(|| setup.sentinels.to_string()),
+    },
+    Field {
+        name: "server",
+        write: |setup, text| {
+            let profile = Profile::of(text.parse().ok()?).breaking(setup.profile.broken);
+            put(&mut setup.profile, Some(profile))
+        },
+        read: |setup| {
+            let version = setup.profile.version;
+            (version != Version::default()).then(|| version.to_string())
+        },
+    },
+    Field {
+        name: "broken-rule",
+        write: |setup, text| {
+            let profile = setup.profile.breaking(Some(BrokenRule::named(text)?));
+            put(&mut setup.profile, Some(profile))
+        },
+        read: |setup| setup.profile.broken.map(|rule| rule.name().to_owned()),
     },
     Field {
         name: "port",
@@ -130,6 +158,8 @@ pub(super) fn read_cluster((number, line): (usize, &str)) -> Result<Setup, LoadE
         "this cluster has no nodes"
     } else if setup.masters > 0 && setup.empty > 0 {
         "nodes are masters and their replicas, or empty"
+    } else if setup.sentinels > 0 && setup.masters != 1 {
+        "Sentinels begin with one master"
     } else if formed + u64::from(setup.empty) > NODES_MAX {
         "these are too many nodes: a cluster has at most 1000 here"
     } else if u64::from(setup.first_port) + formed + u64::from(setup.empty) > 55_535 {

@@ -322,12 +322,14 @@ impl Session {
     }
 
     /// After time was recorded: the present is the end, the past fits its budget, and no invariant
-    /// was broken, which would be our mistake.
+    /// was broken, which would be our mistake unless a rule is broken on purpose.
     fn settle(&mut self) {
         self.back = None;
         let branch = &mut self.branches[self.current];
         branch.fit(&self.budget);
-        if let Some(broken) = branch.end.world.broken().first().cloned() {
+        if let Some(broken) = branch.end.world.broken().first().cloned()
+            && self.setup().profile.broken.is_none()
+        {
             let run = self.save().unwrap_or_else(|error| error.to_string());
             panic!("invariant {} is broken: {}\n{run}", broken.name, broken.detail);
         }

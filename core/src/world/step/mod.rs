@@ -96,6 +96,11 @@ impl Step {
         Step::Command { client, args, ids: Few::default() }
     }
 
+    /// Whether it does nothing but let time pass.
+    pub fn only_waits(&self) -> bool {
+        matches!(self, Step::Run(_) | Step::RunUntil { .. })
+    }
+
     /// How long it lets time pass at most, if that is its purpose.
     pub fn time_max(&self) -> Span {
         match self {
@@ -116,6 +121,8 @@ pub enum Ask {
     Beliefs(Option<Port>),
     /// The ledger of acknowledged writes: kept and lost.
     Writes,
+    /// What has happened although it must never happen.
+    Invariants,
     /// The digest of the run so far.
     Digest,
     /// The file in which the node keeps its table.
@@ -337,7 +344,7 @@ impl Line {
             Line::Ask(Ask::Events { node, .. } | Ask::Beliefs(node)) => {
                 node.iter().copied().collect()
             }
-            Line::Ask(Ask::Writes | Ask::Digest) => Vec::new(),
+            Line::Ask(Ask::Writes | Ask::Invariants | Ask::Digest) => Vec::new(),
         }
     }
 }

@@ -104,6 +104,7 @@ impl fmt::Display for Ask {
             Ask::Why(node) => write!(f, "$ why {node}"),
             Ask::Beliefs(node) => write!(f, "$ beliefs{}", at(node)),
             Ask::Writes => f.write_str("$ writes"),
+            Ask::Invariants => f.write_str("$ invariants"),
             Ask::Digest => f.write_str("$ digest"),
             Ask::NodesConf(node) => write!(f, "$ nodes.conf {node}"),
             Ask::Facts(node) => write!(f, "$ facts {node}"),

@@ -77,6 +77,9 @@ pub const VERBS: &[Verb] = verbs![
         |s| Ok(Line::Ask(Ask::Beliefs(optional_port(s)?)));
     "writes", "$ writes", "$ writes",
         "shows which acknowledged writes are kept or lost", |_| Ok(Line::Ask(Ask::Writes));
+    "invariants", "$ invariants", "$ invariants",
+        "shows whether something happened that must never happen",
+        |_| Ok(Line::Ask(Ask::Invariants));
     "digest", "$ digest", "$ digest",
         "shows the digest of the run so far", |_| Ok(Line::Ask(Ask::Digest));
     "nodes.conf", "$ nodes.conf PORT", "$ nodes.conf 7001",

@@ -79,6 +79,11 @@ pub enum Hazard {
         value: Option<u64>,
         acknowledged: u64,
     },
+    /// A replica answers with a value that its master has replaced.
+    StaleReplica {
+        by: Endpoint,
+        key: Box<str>,
+    },
     /// Programs are named by the value that each has given to the lock.
     LockHeldTwice {
         key: Box<str>,
@@ -121,7 +126,7 @@ impl Hazard {
             Hazard::WriteLost { how: LostHow::OutdatedMaster, .. } => 1,
             Hazard::WriteLost { how: LostHow::FullSync | LostHow::Restart, .. } => 2,
             Hazard::TwoMasters { .. } => 3,
-            Hazard::StaleRead { .. } => 4,
+            Hazard::StaleRead { .. } | Hazard::StaleReplica { .. } => 4,
             Hazard::LockHeldTwice { .. } => 5,
         };
         Hazard::WAYS[place]
@@ -132,7 +137,7 @@ impl Hazard {
         match self {
             Hazard::WriteLost { .. } => "write-lost",
             Hazard::TwoMasters { .. } => "two-masters",
-            Hazard::StaleRead { .. } => "stale-read",
+            Hazard::StaleRead { .. } | Hazard::StaleReplica { .. } => "stale-read",
             Hazard::LockHeldTwice { .. } => "lock-held-twice",
         }
     }
@@ -163,6 +168,8 @@ pub enum Moment {
     Acknowledged { key: KeyNumber, value: u64, by: Endpoint },
     /// The workload had this read answered.
     Answered { key: KeyNumber, value: Option<u64>, acknowledged: Option<u64>, by: Endpoint },
+    /// A replica has answered from a copy that is behind.
+    ReadBehind { key: Bytes, by: Endpoint },
     /// A program got a lock that another one still has.
     LockedAgain { key: Bytes, first: Bytes, second: Bytes },
 }
@@ -214,6 +221,9 @@ fn two_masters(_: &mut Hazards, scene: &Scene) -> Vec<Hazard> {
 }
 
 fn stale_read(known: &mut Hazards, scene: &Scene) -> Vec<Hazard> {
+    if let Moment::ReadBehind { key, by } = &scene.moment {
+        return vec![Hazard::StaleReplica { by: *by, key: String::from_utf8_lossy(key).into() }];
+    }
     let Moment::Answered { key, value, acknowledged: Some(acknowledged), by } = scene.moment else {
         return Vec::new();
     };

@@ -35,7 +35,7 @@ pub struct Invariant {
     check: Check,
 }
 
-/// What a claim is about; it says what is wrong, if anything is.
+/// What a claim is about; it says what is wrong with the node, if anything is.
 enum Check {
     Fact(fn(&Memory, ActorId, &Fact) -> Option<String>),
     Stance(fn(&Memory, ActorId, &Stance) -> Option<String>),
@@ -198,11 +198,11 @@ impl Memory {
 }
 
 fn one_vote_per_epoch(memory: &Memory, node: ActorId, fact: &Fact) -> Option<String> {
-    let Fact::VoteGranted { to, epoch } = fact else {
+    let Fact::VoteGranted { epoch, .. } = fact else {
         return None;
     };
     let has_voted = memory.votes.contains(&(*epoch, node));
-    has_voted.then(|| format!("{node:?} voted again in epoch {epoch}, for {to}"))
+    has_voted.then(|| format!("has voted a second time in epoch {epoch}"))
 }
 
 fn one_winner_per_epoch(memory: &Memory, node: ActorId, fact: &Fact) -> Option<String> {
@@ -213,19 +213,17 @@ fn one_winner_per_epoch(memory: &Memory, node: ActorId, fact: &Fact) -> Option<S
     let is_expected = first.node == node
         || first.needed != *needed
         || memory.votes.contains(&(*epoch, first.node));
-    (!is_expected).then(|| format!("{:?} and {node:?} both won epoch {epoch}", first.node))
+    (!is_expected).then(|| format!("is the second winner of epoch {epoch}"))
 }
 
 fn epoch_never_falls(memory: &Memory, node: ActorId, stance: &Stance) -> Option<String> {
     let (before, now) = (memory.epoch(node), stance.current_epoch);
-    (now < before).then(|| format!("the currentEpoch of {node:?} fell from {before} to {now}"))
+    (now < before).then(|| format!("has lowered its currentEpoch from {before} to {now}"))
 }
 
-fn replica_not_ahead(_: &Memory, node: ActorId, stance: &Stance) -> Option<String> {
+fn replica_not_ahead(_: &Memory, _: ActorId, stance: &Stance) -> Option<String> {
     let Offsets { mine, of_source } = stance.offsets?;
-    (mine > of_source).then(|| {
-        format!("{node:?} is at offset {mine} of a history whose source is at {of_source}")
-    })
+    (mine > of_source).then(|| format!("is at offset {mine}, and its master only at {of_source}"))
 }
 
 #[cfg(test)]

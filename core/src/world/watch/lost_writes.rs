@@ -19,7 +19,10 @@ use crate::world::heirs::{Member, Members};
 pub(super) fn lost_writes(known: &mut Hazards, scene: &Scene) -> Vec<Hazard> {
     let Scene { members, ledger, .. } = scene;
     let (how, suspects) = match &scene.moment {
-        Moment::BothServe { .. } | Moment::Answered { .. } | Moment::LockedAgain { .. } => {
+        Moment::BothServe { .. }
+        | Moment::Answered { .. }
+        | Moment::ReadBehind { .. }
+        | Moment::LockedAgain { .. } => {
             return Vec::new();
         }
         Moment::Acknowledged { key, by, .. } => {

@@ -1,6 +1,8 @@
 //! Fields of hashes, which are few, so that calls meet; and their values, of which many are
 //! numbers.
 
+use hashslot_core::data::Reply;
+
 use super::{Alike, Words, list_all};
 
 pub const WORDS: Words = Words {
@@ -71,5 +73,21 @@ pub const WORDS: Words = Words {
         ("hvals", Alike::InAnyOrder),
         ("hrandfield", Alike::Drawn(|key| list_all("HGETALL key", key))),
         ("hscan", Alike::Pages(2)),
+        ("httl", Alike::After(has_time)),
+        ("hpttl", Alike::After(has_time)),
+        ("hexpiretime", Alike::After(has_time)),
+        ("hpexpiretime", Alike::After(has_time)),
     ],
 };
+
+/// Which fields have a time to live, since the clocks are not the same.
+fn has_time(reply: &Reply) -> Reply {
+    let coarse = |reply: &Reply| match reply {
+        Reply::Integer(time) if *time > 0 => Reply::Integer(1),
+        other => other.clone(),
+    };
+    match reply {
+        Reply::Array(times) => Reply::Array(times.iter().map(coarse).collect()),
+        other => other.clone(),
+    }
+}

@@ -14,7 +14,10 @@ mod stream;
 mod zset;
 
 use bytes::Bytes;
-use hashslot_core::data::{Group, Reply, rows};
+use hashslot_core::data::{Group, Reply};
+use hashslot_core::node::Version;
+
+use super::version;
 
 pub use generic::PAYLOADS;
 
@@ -74,13 +77,13 @@ pub enum Alike {
 
 /// How alike the answers to this command are.
 pub fn likeness(name: &str) -> Alike {
-    let row = rows().find(|row| row.name == name);
+    let row = Version::ALL.into_iter().flat_map(version::rows).find(|row| row.name == name);
     let own = row.and_then(|row| of(row.group).alike.iter().find(|(known, _)| *known == name));
     own.map_or(Alike::Exactly, |(_, alike)| *alike)
 }
 
 /// A call that lists all of a key's value.
-fn list_all(words: &str, key: &Bytes) -> Vec<Bytes> {
+pub fn list_all(words: &str, key: &Bytes) -> Vec<Bytes> {
     let word = |word: &str| if word == "key" { key.clone() } else { Bytes::from(word.to_owned()) };
     words.split(' ').map(word).collect()
 }

@@ -66,5 +66,8 @@ fn removal(call: &[Bytes], reply: &Reply) -> Vec<Bytes> {
         Reply::Bulk(text) => Some(text.clone()),
         _ => None,
     });
-    [Bytes::from("SREM"), call[1].clone()].into_iter().chain(texts).collect()
+    let texts: Vec<Bytes> = texts.collect();
+    // A key that has expired goes in any case.
+    let name = if texts.is_empty() { "SCARD" } else { "SREM" };
+    [Bytes::from(name), call[1].clone()].into_iter().chain(texts).collect()
 }

@@ -103,10 +103,11 @@ fn with_given_id(call: &[Bytes], reply: &Reply) -> Vec<Bytes> {
 fn without_clocks(reply: &Reply) -> Reply {
     const ABOUT_MS: i64 = 10_000_000;
     let about = |item: &Reply| match item {
-        Reply::Integer(ms) => Reply::Integer(ms / ABOUT_MS),
+        Reply::Integer(ms) if *ms >= 0 => Reply::Integer(ms / ABOUT_MS),
         other => without_clocks(other),
     };
-    let is_clock = |name: &Reply| [Reply::bulk("idle"), Reply::bulk("seen-time")].contains(name);
+    let clocks = ["idle", "inactive", "seen-time", "active-time"].map(Reply::bulk);
+    let is_clock = |name: &Reply| clocks.contains(name);
     match reply {
         // What is pending: the id, the consumer if it is told, when, and how often.
         Reply::Array(items) => {

@@ -44,8 +44,8 @@ impl Cell {
             Cell::Own => "own",
             Cell::Unknown => "unknown",
             Cell::Gone => "gone",
-            Cell::Held { opinion: Opinion::Pfail, .. } => "pfail",
-            Cell::Held { opinion: Opinion::Fail, .. } => "fail",
+            Cell::Held { opinion: Opinion::Pfail | Opinion::Sdown, .. } => "pfail",
+            Cell::Held { opinion: Opinion::Fail | Opinion::Odown, .. } => "fail",
             Cell::Held { opinion: Opinion::Ok, .. } => "ok",
             Cell::Held { opinion: Opinion::Handshake, .. } => "handshake",
         }
@@ -58,13 +58,13 @@ impl Cell {
         let sign = match opinion {
             Opinion::Ok => html! { <circle class="dot" r="3.2" /> },
             Opinion::Handshake => html! { <circle class="dot" r="1.4" /> },
-            Opinion::Pfail => html! {
+            Opinion::Pfail | Opinion::Sdown => html! {
                 <>
                     <circle class="ring" r="8" />
                     <text text-anchor="middle" dominant-baseline="central">{ "?" }</text>
                 </>
             },
-            Opinion::Fail => html! {
+            Opinion::Fail | Opinion::Odown => html! {
                 <>
                     <rect x="-8" y="-8" width="16" height="16" rx="3" />
                     <path class="cross" d="M-3.5 -3.5L3.5 3.5M3.5 -3.5L-3.5 3.5" />
@@ -108,6 +108,8 @@ pub fn words(rows: &[Beliefs], by: u16, port: u16) -> String {
         Opinion::Handshake => ", not met yet",
         Opinion::Pfail => ", PFAIL",
         Opinion::Fail => ", FAIL",
+        Opinion::Sdown => ", SDOWN",
+        Opinion::Odown => ", ODOWN",
     };
     let heard = spoken_ms(belief.opinion.silent_ms);
     format!("{by} thinks of {port}: {held}{judged}; last heard from {heard} ago.")
@@ -128,6 +130,7 @@ fn held(belief: &BeliefOf) -> String {
         RoleOnStage::Master => "master".to_owned(),
         RoleOnStage::Replica { of: Some(of) } => format!("replica of {of}"),
         RoleOnStage::Replica { of: None } => "replica of an unknown node".to_owned(),
+        RoleOnStage::Sentinel => return "a Sentinel".to_owned(),
     };
     format!("{role}, epoch {}, {}", belief.opinion.config_epoch, slots(&belief.slots))
 }

@@ -252,8 +252,8 @@ fn legend(is_open: bool) -> Html {
             <ul class="marks">
             { item(sample(Ok, 0, false), "fine") }
             { item(sample(Ok, 5, false), "silent for a while") }
-            { item(sample(Pfail, 8, false), "PFAIL: does not answer this node") }
-            { item(sample(Fail, 8, false), "FAIL: a majority agrees") }
+            { item(sample(Pfail, 8, false), "PFAIL, SDOWN: does not answer this node") }
+            { item(sample(Fail, 8, false), "FAIL: a majority agrees; ODOWN: the quorum") }
             { item(sample(Handshake, 0, false), "not met yet") }
             { item(sample(Ok, 0, true), "outdated role, epoch or slots") }
             </ul>

@@ -34,6 +34,8 @@ pub struct NodeDrawn {
     pub marks: Vec<Mark>,
     /// How many hold it for PFAIL and for FAIL, where there is no room for marks.
     pub badge: (usize, usize),
+    /// What the badge counts; Sentinels have SDOWN and ODOWN.
+    pub counted: (Opinion, Opinion),
 }
 
 /// What one node thinks of another.
@@ -102,6 +104,10 @@ fn one_node(
             .iter()
             .any(|sight| matches!(sight, Sight::Beliefs(port) if port.number() == opinion.by)),
     });
+    let counted = match stage.ring.is_empty() {
+        true => (Opinion::Sdown, Opinion::Odown),
+        false => (Opinion::Pfail, Opinion::Fail),
+    };
     let count = |wanted| node.opinions.iter().filter(|it| it.opinion == wanted).count();
     NodeDrawn {
         port: node.port,
@@ -110,7 +116,8 @@ fn one_node(
         is_viewer,
         is_ringed: ringed.iter().any(is_ringed),
         marks: if has_marks || stage.seen_by.is_some() { marks.collect() } else { Vec::new() },
-        badge: (count(Opinion::Pfail), count(Opinion::Fail)),
+        badge: (count(counted.0), count(counted.1)),
+        counted,
     }
 }
 

@@ -64,6 +64,19 @@ impl Kind {
         }
     }
 
+    pub fn meaning(self) -> &'static str {
+        match self {
+            Kind::Request => "A command, or its answer.",
+            Kind::Redirect => "MOVED or ASK: the client must ask another node.",
+            Kind::Replication => "A master and its replica copy writes.",
+            Kind::Heartbeat => "A ping or a pong.",
+            Kind::Fail => "FAIL: a node has failed.",
+            Kind::VoteAsked => "A replica asks for a vote.",
+            Kind::VoteGiven => "A master gives its vote.",
+            Kind::Pentagon => "MEET or UPDATE: news of a node.",
+        }
+    }
+
     pub fn ink(self) -> Ink {
         match self {
             Kind::Request | Kind::Redirect => Ink::Text,

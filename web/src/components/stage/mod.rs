@@ -12,7 +12,7 @@
 //!   told, for as long as it takes to read;
 //! - `deeds`, `menu` and `menus`: what can be done with a node or a link; `tools`: a partition is
 //!   drawn;
-//! - `measure`: how large the stage is.
+//! - `measure`: how large the stage is; `signs`: what all of it means.
 
 mod canvas;
 mod deeds;
@@ -31,6 +31,7 @@ mod plane;
 mod ring;
 mod rows;
 mod seating;
+mod signs;
 mod slots;
 #[cfg(test)]
 mod tests;
@@ -45,6 +46,7 @@ use hashslot_core::lesson::Sight;
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
+use crate::asker::use_asker;
 use crate::lab::{Lesson, Redirected, Shown};
 use crate::model::{Motion, Pace};
 use crate::watching::present;
@@ -52,11 +54,12 @@ use canvas::{Canvas, Sky};
 use deeds::Open;
 use layout::{Form, Layout, MARKS_MAX};
 use links::{Bands, Following, Link};
-use measure::use_size;
+pub use measure::use_size;
 use menus::{OpenMenu, focus_node};
 use message::{Message, Rest, Resting};
 use node::Node;
 use seating::Seating;
+pub use signs::signs;
 use slots::Slots;
 use told::Told;
 use tools::Tools;
@@ -75,6 +78,7 @@ pub struct Props {
 
 #[component]
 pub fn StagePanel(props: &Props) -> Html {
+    let asker = use_asker();
     let root = use_node_ref();
     let size = use_size(&root);
     let open = use_state_eq(|| None::<Open>);
@@ -104,6 +108,7 @@ pub fn StagePanel(props: &Props) -> Html {
                 { picture(props, shown, layout, message.as_ref(), travels, (&on_node, &on_link)) }
                 <Canvas sky={(*sky).clone()} size={layout.size} />
                 { caption(shown) }
+                { signs::hint(&asker) }
                 <Tools layout={layout.clone()} ports={shown.ports.clone()}
                     is_cut={shown.stage.faults.iter().any(|it| it.is_cut || it.latency.is_some())}
                     is_dropping={shown.stage.faults.iter().any(|it| !it.drops.is_empty())} />

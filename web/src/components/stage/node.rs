@@ -77,11 +77,12 @@ pub fn Node(props: &Props) -> Html {
 fn around(role: RoleOnStage, half: f64) -> f64 {
     match role {
         RoleOnStage::Master => half * 1.33 + 4.0,
-        RoleOnStage::Replica { .. } => half + 6.0,
+        RoleOnStage::Replica { .. } | RoleOnStage::Sentinel => half + 6.0,
     }
 }
 
-/// A square for a master, a circle for a replica; two bars and a hatch over what stands still.
+/// A square for a master, a circle for a replica, a hexagon for a Sentinel; two bars and a hatch
+/// over what stands still.
 fn shape(node: &NodeDrawn, half: f64) -> Html {
     let outline = match node.role {
         RoleOnStage::Master => {
@@ -93,6 +94,7 @@ fn shape(node: &NodeDrawn, half: f64) -> Html {
             }
         }
         RoleOnStage::Replica { .. } => html! { <circle class="shape" r={px(half)} /> },
+        RoleOnStage::Sentinel => html! { <path class="shape" d={hexagon(half)} /> },
     };
     let is_paused = node.truth == Some(Truth::Paused);
     html! {
@@ -104,6 +106,11 @@ fn shape(node: &NodeDrawn, half: f64) -> Html {
             }
         </>
     }
+}
+
+fn hexagon(half: f64) -> String {
+    let (tip, x, y) = (px(half * 1.08), px(half * 0.54), px(half * 0.94));
+    format!("M-{tip} 0L-{x} -{y}H{x}L{tip} 0L{x} {y}H-{x}Z")
 }
 
 fn hatch(h: f64) -> String {
@@ -162,6 +169,7 @@ fn role_class(role: RoleOnStage) -> &'static str {
     match role {
         RoleOnStage::Master => "master",
         RoleOnStage::Replica { .. } => "replica",
+        RoleOnStage::Sentinel => "sentinel",
     }
 }
 
@@ -179,6 +187,7 @@ pub fn said_role(role: RoleOnStage) -> String {
         RoleOnStage::Master => "a master".to_owned(),
         RoleOnStage::Replica { of: Some(of) } => format!("a replica of {of}"),
         RoleOnStage::Replica { of: None } => "a replica".to_owned(),
+        RoleOnStage::Sentinel => "a Sentinel".to_owned(),
     }
 }
 
@@ -198,7 +207,7 @@ fn describe(node: &NodeDrawn) -> String {
         _ => Some(format!("Believed to be {} by {count}.", opinions::name(held))),
     };
     let counts = match node.marks.is_empty() {
-        true => [count(node.badge.0, Opinion::Pfail), count(node.badge.1, Opinion::Fail)],
+        true => [count(node.badge.0, node.counted.0), count(node.badge.1, node.counted.1)],
         false => [None, None],
     };
     let parts: Vec<String> =

@@ -57,13 +57,13 @@ fn one(mark: &Mark, place: Place) -> Html {
     let sign = match mark.opinion {
         Opinion::Ok => html! { <circle class="dot" r="3.2" /> },
         Opinion::Handshake => html! { <circle class="dot" r="1.5" /> },
-        Opinion::Pfail => html! {
+        Opinion::Pfail | Opinion::Sdown => html! {
             <>
                 <circle r="7.2" />
                 <text text-anchor="middle" dominant-baseline="central">{ "?" }</text>
             </>
         },
-        Opinion::Fail => html! {
+        Opinion::Fail | Opinion::Odown => html! {
             <>
                 <rect x="-7.5" y="-7.5" width="15" height="15" rx="2.5" />
                 <path d="M-3.4 -3.4L3.4 3.4M3.4 -3.4L-3.4 3.4" />
@@ -138,8 +138,8 @@ fn badge((pfail, fail): (usize, usize), measures: Measures) -> Html {
 pub fn class(opinion: Opinion) -> &'static str {
     match opinion {
         Opinion::Ok | Opinion::Handshake => "ok",
-        Opinion::Pfail => "pfail",
-        Opinion::Fail => "fail",
+        Opinion::Pfail | Opinion::Sdown => "pfail",
+        Opinion::Fail | Opinion::Odown => "fail",
     }
 }
 
@@ -149,6 +149,8 @@ pub fn name(opinion: Opinion) -> &'static str {
         Opinion::Handshake => "new",
         Opinion::Pfail => "possibly failed (PFAIL)",
         Opinion::Fail => "failed (FAIL)",
+        Opinion::Sdown => "down (SDOWN)",
+        Opinion::Odown => "down (ODOWN)",
     }
 }
 
@@ -158,6 +160,7 @@ pub fn thinks(by: u16, opinion: Opinion) -> String {
         Opinion::Handshake => format!("{by} has not met it yet."),
         Opinion::Pfail => format!("{by} thinks it may have failed (PFAIL)."),
         Opinion::Fail => format!("{by} thinks it has failed (FAIL)."),
+        Opinion::Sdown | Opinion::Odown => format!("{by} thinks it is {}.", name(opinion)),
     }
 }
 

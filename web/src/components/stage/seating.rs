@@ -6,7 +6,7 @@
 //! nobody owns anything yet has only owners of nothing, evenly placed.
 //!
 //! A hue is a shard: that with which the cluster was founded, or that of the master which a node
-//! follows now. A guest has none.
+//! follows now. A guest has none, and neither has a Sentinel.
 
 use hashslot_core::words::sort_by;
 
@@ -148,6 +148,7 @@ impl Hues<'_> {
     fn of(&self, node: &NodeOnStage) -> Option<u16> {
         match followed(self.stage, node) {
             Some(master) => self.own(master),
+            None if node.role == RoleOnStage::Sentinel => None,
             None => self.own(node.port),
         }
     }

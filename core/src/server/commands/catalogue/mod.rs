@@ -53,7 +53,7 @@ pub(super) const ALONE: ServerRow = {
 pub(super) const ROWS: &[ServerRow] = &seldom([
     ServerRow {
         spec: spec("command|count", 2, "", "How many commands there are."),
-        run: Run::Reply(|_, _, _| Ok(Reply::Integer(commands().count() as i64))),
+        run: Run::Asks(|_, mode, _, _| Ok(Reply::Integer(commands(mode).count() as i64).into())),
     },
     ServerRow {
         spec: spec("command|info", -2, "[command-name [command-name ...]]", "What commands are.")
@@ -75,7 +75,7 @@ pub(super) const ROWS: &[ServerRow] = &seldom([
         .tips(ANY_ORDER),
         run: Run::Asks(|_, mode, _, args| {
             let found: Vec<&Spec> = match &args[2..] {
-                [] => commands().collect(),
+                [] => commands(mode).collect(),
                 names => names.iter().filter_map(|name| named(mode, name)).collect(),
             };
             let docs = found.into_iter().map(|spec| docs::entry(mode, spec));
@@ -124,21 +124,32 @@ pub(super) const ROWS: &[ServerRow] = &seldom([
 ]);
 
 /// Every command, those with subcommands as one.
-fn commands() -> impl Iterator<Item = &'static Spec> {
-    let single = data::rows().map(|row| &row.spec).filter(|spec| !spec.name.contains('|'));
+fn commands(mode: &dyn Mode) -> impl Iterator<Item = &'static Spec> + use<> {
+    let additions = mode.additions();
+    let of_data = data::rows().map(|row| &row.spec);
     let own = TABLES.iter().copied().flatten().map(|row| &row.spec);
-    single.chain(own).chain(FAMILIES.iter().map(|family| &family.spec))
+    let is_changed = move |spec: &Spec| additions.specs().any(|other| other.name == spec.name);
+    let common = of_data.chain(own).filter(move |spec| !is_changed(spec));
+    let single = additions.specs().chain(common).filter(|spec| !spec.name.contains('|'));
+    let all = single.chain(FAMILIES.iter().map(|family| &family.spec));
+    let mut kept: Vec<_> = all.filter(|spec| mode.keeps(spec.name.as_bytes())).collect();
+    kept.extend(mode.commands().into_iter().filter(|spec| !spec.name.contains('|')));
+    kept.into_iter()
 }
 
 /// The subcommands of a command.
 fn subcommands(mode: &dyn Mode, spec: &Spec) -> Vec<&'static Spec> {
-    commands::family(spec.name.as_bytes())
-        .map_or_else(Vec::new, |family| family.subcommands(mode).collect())
+    let parent = spec.name;
+    let is_own = move |spec: &&Spec| spec.name.split_once('|').is_some_and(|(of, _)| of == parent);
+    let Some(family) = commands::family(parent.as_bytes()) else {
+        return mode.commands().into_iter().filter(is_own).collect();
+    };
+    family.subcommands(mode).chain(mode.additions().specs().filter(is_own)).collect()
 }
 
 /// Commands and subcommands.
 pub(in crate::server) fn everything(mode: &dyn Mode) -> impl Iterator<Item = &'static Spec> + '_ {
-    commands().flat_map(|spec| std::iter::once(spec).chain(subcommands(mode, spec)))
+    commands(mode).flat_map(|spec| std::iter::once(spec).chain(subcommands(mode, spec)))
 }
 
 /// The command or subcommand of this full name, in any case.
@@ -147,7 +158,7 @@ fn named(mode: &dyn Mode, name: &[u8]) -> Option<&'static Spec> {
 }
 
 fn all(mode: &dyn Mode) -> Reply {
-    Reply::Array(commands().map(|spec| info::entry(mode, spec)).collect())
+    Reply::Array(commands(mode).map(|spec| info::entry(mode, spec)).collect())
 }
 
 /// The names of all commands in a category.

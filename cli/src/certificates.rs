@@ -1,0 +1,160 @@
+//! Certificates for a cluster that speaks TLS: an authority of its own, and one for all nodes.
+//!
+//! The authority's key is thrown away, so nobody can sign anything else with it. Whoever trusts the
+//! authority trusts these nodes only.
+
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Write};
+use std::path::Path;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use graviola::hashing::Sha256;
+use graviola::signing::ecdsa::{P256, SigningKey};
+use rcgen::{
+    BasicConstraints, Certificate, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa,
+    Issuer, KeyIdMethod, KeyUsagePurpose, PublicKeyData, SignatureAlgorithm, date_time_ymd,
+};
+
+/// The files of a folder, each in the form PEM.
+pub use hashslot_core::study::deploy::secrets::{AUTHORITY, KEY, NODE};
+
+/// When they begin and end to count, in years. Some clients refuse longer ones of public sites; an
+/// authority of one's own may be older.
+const YEARS: [i32; 2] = [2026, 2056];
+const PEM_COLUMNS: usize = 64;
+/// Points on the curve are written in so many bytes, at the end of a public key.
+const POINT_BYTES: usize = 65;
+
+/// What a cluster needs to speak TLS.
+pub struct Certificates {
+    pub authority: String,
+    pub node: String,
+    pub key: String,
+}
+
+impl Certificates {
+    /// For nodes with these names and addresses.
+    pub fn make(names: &[String]) -> io::Result<Certificates> {
+        let authority_key = Key::new()?;
+        let mut authority = params(&[], "hashslot: an authority for one cluster")?;
+        authority.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+        authority.key_usages = vec![KeyUsagePurpose::KeyCertSign];
+        authority.key_identifier_method = KeyIdMethod::PreSpecified(authority_key.id());
+        let signed = authority.self_signed(&authority_key).map_err(io::Error::other)?;
+
+        let key = Key::new()?;
+        let mut node = params(names, "a node")?;
+        node.key_usages = vec![KeyUsagePurpose::DigitalSignature];
+        // A node is the client of other nodes.
+        node.extended_key_usages =
+            vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
+        node.use_authority_key_identifier_extension = true;
+        let issuer = Issuer::from_params(&authority, &authority_key);
+        let node: Certificate = node.signed_by(&key, &issuer).map_err(io::Error::other)?;
+        Ok(Certificates { authority: signed.pem(), node: node.pem(), key: key.pem()? })
+    }
+
+    /// Writes them into a folder, unless there are some already; those are left as they are.
+    pub fn ensure(folder: &Path, names: &[String]) -> io::Result<()> {
+        if folder.join(NODE).exists() && folder.join(KEY).exists() {
+            return Ok(());
+        }
+        let made = Certificates::make(names)?;
+        match create_private(folder) {
+            Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(error),
+            // Others may look into a folder that was there before: they cannot read the key.
+            _ => create_own(&folder.join(KEY), made.key.as_bytes())?,
+        }
+        for (name, text) in [(AUTHORITY, made.authority), (NODE, made.node)] {
+            File::create_new(folder.join(name))?.write_all(text.as_bytes())?;
+        }
+        Ok(())
+    }
+}
+
+/// Makes a folder that only its owner can open: what is in it may be readable, as containers need.
+pub fn create_private(folder: &Path) -> io::Result<()> {
+    #[cfg(unix)]
+    return std::os::unix::fs::DirBuilderExt::mode(&mut fs::DirBuilder::new(), 0o700)
+        .create(folder);
+    #[cfg(not(unix))]
+    fs::create_dir(folder)
+}
+
+/// Writes a new file that only its owner can read.
+pub fn create_own(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    let mut options = File::options();
+    options.write(true).create_new(true);
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    options.open(path)?.write_all(bytes)
+}
+
+fn params(names: &[String], title: &str) -> io::Result<CertificateParams> {
+    let mut params = CertificateParams::new(names).map_err(io::Error::other)?;
+    let [begin, end] = YEARS;
+    params.not_before = date_time_ymd(begin, 1, 1);
+    params.not_after = date_time_ymd(end, 1, 1);
+    params.distinguished_name = rcgen::DistinguishedName::new();
+    params.distinguished_name.push(DnType::CommonName, title);
+    let mut serial = [0; 16];
+    getrandom::fill(&mut serial).map_err(io::Error::other)?;
+    // It must be a positive number.
+    serial[0] = serial[0] & 0x7f | 1;
+    params.serial_number = Some(serial.to_vec().into());
+    Ok(params)
+}
+
+struct Key {
+    secret: SigningKey<P256>,
+    public: Vec<u8>,
+}
+
+impl Key {
+    fn new() -> io::Result<Key> {
+        let secret = SigningKey::<P256>::generate().map_err(unable)?;
+        let mut buffer = [0; 256];
+        let whole = secret.to_spki_der(&mut buffer).map_err(unable)?;
+        let public = whole[whole.len() - POINT_BYTES..].to_vec();
+        Ok(Key { secret, public })
+    }
+
+    /// What tells it from others.
+    fn id(&self) -> Vec<u8> {
+        self.public[1..21].to_vec()
+    }
+
+    fn pem(&self) -> io::Result<String> {
+        let mut buffer = [0; 512];
+        let text = STANDARD.encode(self.secret.to_pkcs8_der(&mut buffer).map_err(unable)?);
+        let lines: Vec<&str> = (0..text.len())
+            .step_by(PEM_COLUMNS)
+            .map(|start| &text[start..text.len().min(start + PEM_COLUMNS)])
+            .collect();
+        let lines = lines.join("\n");
+        Ok(format!("-----BEGIN PRIVATE KEY-----\n{lines}\n-----END PRIVATE KEY-----\n"))
+    }
+}
+
+fn unable(error: graviola::Error) -> io::Error {
+    io::Error::other(format!("no key can be made: {error:?}"))
+}
+
+impl PublicKeyData for Key {
+    fn der_bytes(&self) -> &[u8] {
+        &self.public
+    }
+
+    fn algorithm(&self) -> &'static SignatureAlgorithm {
+        &rcgen::PKCS_ECDSA_P256_SHA256
+    }
+}
+
+impl rcgen::SigningKey for Key {
+    fn sign(&self, message: &[u8]) -> Result<Vec<u8>, rcgen::Error> {
+        let mut buffer = [0; 128];
+        let signature = self.secret.sign_asn1::<Sha256>(&[message], &mut buffer);
+        signature.map(<[u8]>::to_vec).map_err(|_| rcgen::Error::RemoteKeyError)
+    }
+}

@@ -1,0 +1,85 @@
+//! Finds on their way out, to the terminal and into files; and back in, to be merged.
+
+use std::io::{self, Write};
+use std::path::PathBuf;
+
+use hashslot_core::explore::Quarry;
+use hashslot_core::study::Found;
+use serde::Serialize;
+
+use super::ExploreArgs;
+use crate::failure::Failure;
+use crate::studies::{read_text, unreadable};
+use crate::terminal::{Ink, Terminal, harmless};
+use crate::variant::{self, page_of};
+
+/// Tells each trouble once.
+pub struct Report<'a> {
+    args: &'a ExploreArgs,
+    page: Option<&'a str>,
+    told: Vec<Quarry>,
+}
+
+#[derive(Serialize)]
+struct Line<'a> {
+    #[serde(flatten)]
+    found: &'a Found,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    link: Option<String>,
+}
+
+impl<'a> Report<'a> {
+    pub fn new(args: &'a ExploreArgs) -> Result<Report<'a>, Failure> {
+        Ok(Report { args, page: args.link.as_deref().map(page_of).transpose()?, told: Vec::new() })
+    }
+
+    /// Prints the finds that are new, and writes their lessons if there is a folder for them.
+    pub fn tell<'f>(&mut self, all: impl IntoIterator<Item = &'f Found>) -> Result<(), Failure> {
+        for found in all {
+            if !self.told.contains(&found.trouble) {
+                self.told.push(found.trouble);
+                self.tell_one(found)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn tell_one(&self, found: &Found) -> Result<(), Failure> {
+        let name = found.trouble.to_string();
+        let keep = |folder: &PathBuf| variant::write(folder, &name, &found.lesson);
+        let path = self.args.out.as_ref().map(keep).transpose()?;
+        let link = self.page.map(|page| format!("{page}#{}", found.fragment));
+        let mut out = io::stdout().lock();
+        if self.args.json {
+            return Ok(writeln!(out, "{}", serde_json::to_string(&Line { found, link })?)?);
+        }
+        writeln!(out, "{}, seed {}", Terminal::stdout().paint(Ink::Title, &name), found.seed)?;
+        let written = path.map(|path| format!("written to {}", path.display()));
+        for line in found.steps.iter().chain(&written).chain(&link) {
+            writeln!(out, "  {}", harmless(line))?;
+        }
+        Ok(writeln!(out)?)
+    }
+}
+
+/// The best find of each trouble in these files, whatever their order.
+pub fn best_of(files: &[PathBuf]) -> Result<Vec<Found>, Failure> {
+    let mut best = Vec::new();
+    for path in files {
+        // The log of a container also has what the program said to people.
+        let text = read_text(path)?;
+        for (number, line) in
+            (1..).zip(text.lines().map(str::trim)).filter(|(_, line)| line.starts_with('{'))
+        {
+            let wrong = |_| {
+                unreadable(path, &format!("line {number} is not a whole find of `explore --json`"))
+            };
+            serde_json::from_str::<Found>(line).map_err(wrong)?.keep_best(&mut best);
+        }
+    }
+    if best.is_empty() {
+        return Err(Failure::new("these files have no finds: write them with `explore --json`"));
+    }
+    best.sort_by_key(|found| found.trouble.to_string());
+    Ok(best)
+}

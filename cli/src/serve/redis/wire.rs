@@ -1,0 +1,124 @@
+//! What a client's bytes go through: the socket alone, or TLS on it.
+
+use std::future::Future;
+use std::io::{self, IoSlice};
+use std::path::Path;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::{Context, Poll, ready};
+
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::net::TcpStream;
+use tokio_rustls::rustls::ServerConfig;
+use tokio_rustls::rustls::pki_types::pem::PemObject;
+use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use tokio_rustls::server::TlsStream;
+use tokio_rustls::{Accept, TlsAcceptor};
+
+use crate::certificates::{KEY, NODE};
+
+/// Reads the certificates of a folder.
+pub fn acceptor(folder: &Path) -> io::Result<TlsAcceptor> {
+    let node = CertificateDer::pem_file_iter(folder.join(NODE)).map_err(io::Error::other)?;
+    let node = node.collect::<Result<Vec<_>, _>>().map_err(io::Error::other)?;
+    let key = PrivateKeyDer::from_pem_file(folder.join(KEY)).map_err(io::Error::other)?;
+    let config = ServerConfig::builder_with_provider(Arc::new(rustls_graviola::default_provider()))
+        .with_safe_default_protocol_versions()
+        .map_err(io::Error::other)?
+        .with_no_client_auth()
+        .with_single_cert(node, key)
+        .map_err(io::Error::other)?;
+    Ok(TlsAcceptor::from(Arc::new(config)))
+}
+
+pub enum Wire {
+    Plain(TcpStream),
+    /// The two sides agree on their keys.
+    Greeting(Box<Accept<TcpStream>>),
+    Secure(Box<TlsStream<TcpStream>>),
+}
+
+impl Wire {
+    pub fn new(socket: TcpStream, tls: Option<&TlsAcceptor>) -> Wire {
+        match tls {
+            None => Wire::Plain(socket),
+            Some(acceptor) => Wire::Greeting(Box::new(acceptor.accept(socket))),
+        }
+    }
+
+    /// Ready when bytes can go through.
+    pub fn greet(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        if let Wire::Greeting(accept) = self {
+            let stream = ready!(Pin::new(accept.as_mut()).poll(context))?;
+            *self = Wire::Secure(Box::new(stream));
+        }
+        Poll::Ready(Ok(()))
+    }
+
+    pub fn read(
+        &mut self,
+        context: &mut Context<'_>,
+        into: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        match self {
+            Wire::Plain(socket) => Pin::new(socket).poll_read(context, into),
+            Wire::Greeting(_) => Poll::Pending,
+            Wire::Secure(stream) => Pin::new(stream.as_mut()).poll_read(context, into),
+        }
+    }
+
+    /// Writes what it takes now. If it takes nothing, the task is woken when it does.
+    pub fn write(
+        &mut self,
+        context: &mut Context<'_>,
+        slices: &[IoSlice<'_>],
+    ) -> io::Result<usize> {
+        let written = match self {
+            Wire::Plain(socket) => return write_plain(socket, context, slices),
+            Wire::Greeting(_) => Poll::Pending,
+            Wire::Secure(stream) => Pin::new(stream.as_mut()).poll_write_vectored(context, slices),
+        };
+        match written {
+            Poll::Ready(written) => written,
+            Poll::Pending => Err(io::ErrorKind::WouldBlock.into()),
+        }
+    }
+
+    /// Sends what was written and is still here. Ready when nothing is left.
+    pub fn flush(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        match self {
+            Wire::Plain(_) | Wire::Greeting(_) => Poll::Ready(Ok(())),
+            Wire::Secure(stream) => Pin::new(stream.as_mut()).poll_flush(context),
+        }
+    }
+
+    pub fn socket(&self) -> Option<&TcpStream> {
+        match self {
+            Wire::Plain(socket) => Some(socket),
+            Wire::Greeting(accept) => accept.get_ref(),
+            Wire::Secure(stream) => Some(stream.get_ref().0),
+        }
+    }
+}
+
+fn write_plain(
+    socket: &TcpStream,
+    context: &mut Context<'_>,
+    slices: &[IoSlice<'_>],
+) -> io::Result<usize> {
+    loop {
+        let written = match slices {
+            // The kernel does this one faster.
+            [one] => socket.try_write(one),
+            several => socket.try_write_vectored(several),
+        };
+        match written {
+            Err(error) if error.kind() == io::ErrorKind::WouldBlock => {
+                if socket.poll_write_ready(context)?.is_pending() {
+                    return Err(error);
+                }
+            }
+            done => return done,
+        }
+    }
+}

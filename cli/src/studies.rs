@@ -1,0 +1,92 @@
+//! Does a study of the core on all processors, and says how far it is.
+
+use std::ffi::OsString;
+use std::io::{self, IsTerminal, Write};
+use std::ops::ControlFlow;
+use std::path::Path;
+
+use hashslot_core::lab::Player;
+use hashslot_core::study::{Job, Study};
+use hashslot_core::words::Document;
+use hashslot_core::world::Session;
+
+use crate::failure::Failure;
+use crate::file::{first_line, replace};
+use crate::lessons::read_lesson;
+use crate::parallel;
+use crate::terminal::harmless;
+
+/// Does a study to its end.
+pub fn complete(study: &mut impl Study) -> Result<(), Failure> {
+    pursue(study, |_| Ok(ControlFlow::Continue(())))
+}
+
+/// The same; after each job, `look` may print something, or end the work.
+pub fn pursue<S: Study>(
+    study: &mut S,
+    mut look: impl FnMut(&mut S) -> Result<ControlFlow<()>, Failure>,
+) -> Result<(), Failure> {
+    let ended = loop {
+        let jobs = study.round();
+        if jobs.is_empty() {
+            break Ok(());
+        }
+        let flow = parallel::each(&jobs, Job::work, |outcome| {
+            show("");
+            let taken = outcome
+                .map(|outcome| study.take(outcome))
+                .map_err(|why| Failure::usage(harmless(&why)));
+            match taken.and_then(|()| look(study)) {
+                Ok(flow) => flow.map_break(Ok)?,
+                Err(failure) => return ControlFlow::Break(Err(failure)),
+            }
+            show(&study.progress());
+            ControlFlow::Continue(())
+        });
+        if let ControlFlow::Break(ended) = flow {
+            break ended;
+        }
+    };
+    show("");
+    ended
+}
+
+/// One line on standard error, if that is a terminal.
+fn show(text: &str) {
+    if io::stderr().is_terminal() {
+        // Without this line, one can still read the result.
+        let _ = write!(io::stderr(), "\r\x1b[K{text}");
+    }
+}
+
+/// A lesson or a saved run, played to its end.
+pub fn played(name: &OsString) -> Result<Session, Failure> {
+    let path = Path::new(name);
+    if !path.is_file() || !first_line(path)?.starts_with("hashslot session") {
+        return Ok(Player::test(read_lesson(name)?.into()).session().clone());
+    }
+    let (session, ending) =
+        Session::open(&read_text(path)?).map_err(|error| unreadable(path, &error))?;
+    if let Some(remark) = ending.remark() {
+        eprintln!("{remark}");
+    }
+    Ok(session)
+}
+
+/// The text of a file, however it was saved.
+pub fn read_text(path: &Path) -> Result<String, Failure> {
+    let bytes = std::fs::read(path).map_err(|error| unreadable(path, &error))?;
+    Ok(Document::read(&bytes).map_err(|why| unreadable(path, &why))?.text.into_owned())
+}
+
+pub fn unreadable(path: &Path, why: &dyn std::fmt::Display) -> Failure {
+    Failure::usage(harmless(&format!("{} cannot be read: {why}", path.display())))
+}
+
+/// Writes a table, if a file is named for it.
+pub fn save_csv(path: Option<&Path>, table: &str) -> Result<(), Failure> {
+    let Some(path) = path else { return Ok(()) };
+    replace(path, table.as_bytes()).map_err(|error| {
+        Failure::new(harmless(&format!("{} cannot be written: {error}", path.display())))
+    })
+}

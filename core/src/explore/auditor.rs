@@ -1,0 +1,123 @@
+//! The auditor: invariants that need the past of a run, or a look at all nodes.
+//!
+//! The world checks after every event what takes constant time (`world::invariant`). These claims
+//! take longer, so they are checked when somebody asks:
+//!
+//! - a node answers ASK only for a slot that migrates (Redis 7.0, `cluster.c: getNodeByQuery`);
+//! - TCP loses no single message: only `$ drop` does;
+//! - a master that talks with a node that knows its successor gives the slots up, because that node
+//!   sends it an UPDATE (`clusterProcessPacket`). This takes time, so it holds at rest.
+
+use crate::node::{Fact, Linked, Node, Opinion};
+use crate::words::{ActorId, SlotSet, Span, Time};
+use crate::world::client::{ClientNote, Redirect};
+use crate::world::event::Loss;
+use crate::world::invariant::Broken;
+use crate::world::step::Step;
+use crate::world::{Event, EventKind, Setup, Trace, World};
+
+/// What is known of a trace, as far as it was read.
+#[derive(Clone, Debug, Default)]
+pub struct Auditor {
+    read: usize,
+    /// The slots that were ever migrating.
+    opened: SlotSet,
+    has_dropped: bool,
+    /// The last step or failover.
+    stirred_at: Time,
+    /// The first of each name.
+    found: Vec<Broken>,
+}
+
+/// After so long without a step or a failover, all news have spread.
+pub(super) fn rest(setup: &Setup) -> Span {
+    Span::from_millis(setup.config.node_timeout_ms) * 4 + Span::from_secs(5)
+}
+
+impl Auditor {
+    /// All invariants that are broken up to the world's moment; it reads on where it has stopped.
+    pub fn broken(&mut self, world: &World, trace: &Trace) -> Vec<Broken> {
+        // What was forgotten may excuse what follows.
+        if trace.start() > self.read {
+            return world.broken().to_vec();
+        }
+        for event in trace.from(self.read).take_while(|event| event.at <= world.now()) {
+            self.read += 1;
+            if let Some((name, detail)) = self.take(world, event) {
+                self.keep(name, event.at, detail);
+            }
+        }
+        let is_at_rest = self.read > 0 && world.now() >= self.stirred_at + rest(world.setup());
+        if is_at_rest && let Some(detail) = outdated_master(world) {
+            self.keep("outdated-master-yields", world.now(), detail);
+        }
+        [world.broken(), &self.found].concat()
+    }
+
+    /// Takes an event in; the claim that it breaks, and how.
+    fn take(&mut self, world: &World, event: &Event) -> Option<(&'static str, String)> {
+        match &event.kind {
+            EventKind::Step(step) if !step.only_waits() => {
+                self.stirred_at = event.at;
+                self.has_dropped |= matches!(**step, Step::Drop { .. });
+            }
+            EventKind::Fact(fact) => match **fact {
+                Fact::BecameMaster { .. } => self.stirred_at = event.at,
+                Fact::SlotMigrating { slot, .. } => {
+                    self.opened.insert(slot);
+                }
+                _ => {}
+            },
+            EventKind::Lost { from, to, why: Loss::Filtered, .. } if !self.has_dropped => {
+                let (from, to) = (world.name(*from), world.name(*to));
+                let detail = format!("a message from {from} to {to} is gone, and the link is open");
+                return Some(("no-gaps-in-tcp", detail));
+            }
+            EventKind::Client(note) => {
+                if let ClientNote::Redirected { kind: Redirect::Ask, slot, .. } = **note
+                    && !self.opened.contains(slot)
+                {
+                    let detail = format!("a client gets ASK for slot {slot}, which does not move");
+                    return Some(("ask-only-while-moving", detail));
+                }
+            }
+            _ => {}
+        }
+        None
+    }
+
+    fn keep(&mut self, name: &str, at: Time, detail: String) {
+        if !self.found.iter().any(|known| known.name == name) {
+            self.found.push(Broken { name: name.to_owned(), at, detail });
+        }
+    }
+}
+
+/// A master that keeps its slots, although a node with a good path to it knows better.
+fn outdated_master(world: &World) -> Option<String> {
+    let running = || world.servers().filter(|(_, _, server)| server.is_running());
+    let is_good = |one: ActorId, other: ActorId| {
+        let mut faults = world.network().paths().faults();
+        !faults.any(|fault| [(one, other), (other, one)].contains(&(fault.from, fault.to)))
+    };
+    running().find_map(|(actor, port, master)| {
+        let (_, witness, _) = running().find(|&(other, _, server)| {
+            knows_better(&server.node, &master.node) == Some(true) && is_good(actor, other)
+        })?;
+        Some(format!("{port} keeps its slots, although {witness} knows its successor"))
+    })
+}
+
+/// Whether a node talks with a master, and knows a newer owner of its slots.
+fn knows_better(witness: &Node, master: &Node) -> Option<bool> {
+    let slot = master.own_slots().iter().next()?;
+    let heir = witness.belief_about(witness.owner_of(slot).filter(|&id| id != master.id())?)?;
+    let talks = |one: &Node, other: &Node| {
+        let belief = one.belief_about(other.id());
+        belief.is_some_and(|it| it.linked == Linked::Yes && it.opinion == Opinion::Ok)
+    };
+    // A node takes no news of strangers, or of slots that it has open.
+    let listens = master.belief_about(heir.id).is_some() && master.open_slots().next().is_none();
+    let is_newer = heir.config_epoch > master.config_epoch();
+    Some(is_newer && listens && talks(witness, master) && talks(master, witness))
+}

@@ -1,0 +1,135 @@
+//! What a hunt is after, and the lookout that sees it come true.
+
+use std::fmt;
+use std::str::FromStr;
+
+use serde::{Deserialize, Serialize};
+
+use super::auditor::Auditor;
+use crate::words::TextError;
+use crate::world::condition::Condition;
+use crate::world::hazard::{Hazard, LostHow};
+use crate::world::{EventKind, Trace, World};
+
+/// What to look for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub enum Quarry {
+    LostInFailover,
+    LostInMinority,
+    EmptyMaster,
+    TwoMasters,
+    StaleRead,
+    StaleReplica,
+    LockHeldTwice,
+    /// Any invariant is broken.
+    Invariant,
+    Condition(Condition),
+}
+
+impl Quarry {
+    /// What Redis permits and nobody wants.
+    pub const HAZARDS: [Quarry; 7] = [
+        Quarry::LostInFailover,
+        Quarry::LostInMinority,
+        Quarry::EmptyMaster,
+        Quarry::TwoMasters,
+        Quarry::StaleRead,
+        Quarry::StaleReplica,
+        Quarry::LockHeldTwice,
+    ];
+
+    /// The hazard that an event is, if it is one.
+    pub fn of(event: &EventKind) -> Option<Quarry> {
+        let EventKind::Hazard(hazard) = event else { return None };
+        Some(match **hazard {
+            Hazard::WriteLost { how, .. } => match how {
+                LostHow::Promotion | LostHow::Given => Quarry::LostInFailover,
+                LostHow::OutdatedMaster => Quarry::LostInMinority,
+                LostHow::FullSync | LostHow::Restart => Quarry::EmptyMaster,
+            },
+            Hazard::TwoMasters { .. } => Quarry::TwoMasters,
+            Hazard::StaleRead { .. } => Quarry::StaleRead,
+            Hazard::StaleReplica { .. } => Quarry::StaleReplica,
+            Hazard::LockHeldTwice { .. } => Quarry::LockHeldTwice,
+        })
+    }
+
+    /// The name of its kind.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Quarry::LostInFailover => "lost-in-failover",
+            Quarry::LostInMinority => "lost-in-minority",
+            Quarry::EmptyMaster => "empty-master",
+            Quarry::TwoMasters => "two-masters",
+            Quarry::StaleRead => "stale-read",
+            Quarry::StaleReplica => "stale-replica",
+            Quarry::LockHeldTwice => "lock-held-twice",
+            Quarry::Invariant => "broken-invariant",
+            Quarry::Condition(_) => "condition",
+        }
+    }
+}
+
+/// One word, which can be the name of a file.
+impl fmt::Display for Quarry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Quarry::Condition(condition) => f.write_str(&condition.to_string().replace(' ', "-")),
+            named => f.write_str(named.name()),
+        }
+    }
+}
+
+impl FromStr for Quarry {
+    type Err = TextError;
+
+    fn from_str(text: &str) -> Result<Quarry, TextError> {
+        let mut named = Quarry::HAZARDS.into_iter().chain([Quarry::Invariant]);
+        let condition = || Condition::parse(&text.replace('-', " ")).map(Quarry::Condition);
+        named.find(|quarry| quarry.name() == text).map_or_else(condition, Ok)
+    }
+}
+
+impl TryFrom<String> for Quarry {
+    type Error = TextError;
+
+    fn try_from(text: String) -> Result<Quarry, TextError> {
+        text.parse()
+    }
+}
+
+impl From<Quarry> for String {
+    fn from(quarry: Quarry) -> String {
+        quarry.to_string()
+    }
+}
+
+/// Watches one run.
+pub(super) struct Lookout {
+    wanted: Vec<Quarry>,
+    read: usize,
+    auditor: Auditor,
+}
+
+impl Lookout {
+    pub(super) fn new(wanted: &[Quarry]) -> Lookout {
+        Lookout { wanted: wanted.to_vec(), read: 0, auditor: Auditor::default() }
+    }
+
+    /// What has come true since the last look. Each is told once.
+    pub(super) fn look(&mut self, world: &World, trace: &Trace) -> Vec<Quarry> {
+        let news = trace.from(std::mem::replace(&mut self.read, trace.len()));
+        let hazards: Vec<Quarry> = news.filter_map(|event| Quarry::of(&event.kind)).collect();
+        let is_seen = |quarry: &mut Quarry| match quarry {
+            Quarry::Invariant => !self.auditor.broken(world, trace).is_empty(),
+            Quarry::Condition(condition) => world.holds(condition),
+            hazard => hazards.contains(hazard),
+        };
+        self.wanted.extract_if(.., is_seen).collect()
+    }
+
+    pub(super) fn has_seen_all(&self) -> bool {
+        self.wanted.is_empty()
+    }
+}

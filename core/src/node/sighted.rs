@@ -1,0 +1,46 @@
+//! What a Sentinel believes, in the terms in which views and conditions read every node.
+
+use super::{Belief, Linked, Opinion, Role};
+use crate::sentinel::{Down, Kind, Sentinel, Sighting};
+use crate::words::{Addr, NodeId, SlotSet};
+
+static NO_SLOTS: SlotSet = SlotSet::EMPTY;
+
+/// The beliefs of the Sentinel at this address, that about itself first.
+pub(super) fn beliefs(sentinel: &Sentinel, addr: Addr) -> Vec<Belief<'static>> {
+    let others = sentinel.sightings().into_iter().map(belief);
+    [plain(addr, Role::Sentinel)].into_iter().chain(others).collect()
+}
+
+/// A node in this role, of which nothing else is known.
+fn plain(addr: Addr, role: Role) -> Belief<'static> {
+    Belief {
+        id: NodeId::at(addr),
+        addr,
+        opinion: Opinion::Ok,
+        role,
+        config_epoch: 0,
+        slots: &NO_SLOTS,
+        offset: 0,
+        heard_ms: 0,
+        ping_sent_ms: 0,
+        linked: Linked::Yes,
+    }
+}
+
+fn belief(sighting: Sighting) -> Belief<'static> {
+    let Sighting { addr, config_epoch, offset, heard_ms, .. } = sighting;
+    let role = match sighting.kind {
+        Kind::Master => Role::Master,
+        Kind::Replica => Role::Replica { of: Some(NodeId::at(sighting.master)) },
+        Kind::Sentinel => Role::Sentinel,
+    };
+    let opinion = match sighting.down {
+        Down::No => Opinion::Ok,
+        Down::Subjectively => Opinion::Sdown,
+        Down::Objectively => Opinion::Odown,
+    };
+    let linked = if sighting.is_connected { Linked::Yes } else { Linked::No };
+    let ping_sent_ms = sighting.ping_sent_ms.unwrap_or(0);
+    Belief { opinion, config_epoch, offset, heard_ms, ping_sent_ms, linked, ..plain(addr, role) }
+}

@@ -1,0 +1,115 @@
+//! A group: one master that a Sentinel watches, its replicas, and the other Sentinels (*fellows*).
+//!
+//! | file | concern |
+//! |---|---|
+//! | `round` | what is done at each tick, and in which order |
+//! | `members`, `hello` | who belongs to the group, and who is its master |
+//! | `roles` | servers that report another role than they should have |
+//! | `quorum` | ODOWN: enough Sentinels think that the master is down |
+//! | `election` | which Sentinel leads a failover |
+//! | `choice`, `failover`, `reconf` | the leader promotes a replica, and the others follow it |
+//! | `describe` | what clients and views see |
+
+mod choice;
+mod describe;
+mod election;
+mod failover;
+mod hello;
+mod members;
+mod quorum;
+mod reconf;
+mod roles;
+mod round;
+
+use super::instance::{Heard, Instance, Kind};
+use super::myself::Turn;
+use super::settings::Settings;
+use crate::port::Input;
+use crate::words::Addr;
+use election::Election;
+use failover::Failover;
+use quorum::Quorum;
+use reconf::Reconf;
+
+pub use describe::{Down, Sighting};
+pub(super) use hello::Hello;
+
+/// The place of the master among the instances.
+const MASTER: usize = 0;
+
+#[derive(Clone, Debug)]
+pub(super) struct Group {
+    name: String,
+    settings: Settings,
+    /// The master, then the replicas, then the fellows.
+    instances: Vec<Instance>,
+    /// The epoch of the failover that chose this master.
+    config_epoch: u64,
+    quorum: Quorum,
+    election: Election,
+    /// The failover that this Sentinel leads, or wants to lead.
+    failover: Option<Failover>,
+    reconf: Reconf,
+}
+
+impl Group {
+    pub fn new(name: String, master: Addr, settings: Settings, now_ms: u64) -> Group {
+        Group {
+            name,
+            settings,
+            instances: vec![Instance::new(Kind::Master, master, now_ms)],
+            config_epoch: 0,
+            quorum: Quorum::default(),
+            election: Election::default(),
+            failover: None,
+            reconf: Reconf::default(),
+        }
+    }
+
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    pub fn master(&self) -> &Instance {
+        &self.instances[MASTER]
+    }
+
+    /// Takes in what has happened on a connection, if it is one of this group. Returns the hellos
+    /// of other Sentinels, which may be about any group.
+    pub fn on_link(&mut self, input: &Input, turn: &mut Turn) -> Vec<Hello> {
+        let mut instances = self.instances.iter_mut().enumerate();
+        let found = instances.find_map(|(at, instance)| Some((at, instance.on_link(input, turn)?)));
+        let (at, all) = found.unwrap_or_default();
+        let mut hellos = Vec::new();
+        for heard in all {
+            match heard {
+                Heard::Info(info) => self.on_info(at, &info, turn),
+                Heard::Opinion(parts) => self.on_opinion(at, &parts, turn),
+                Heard::Hello(text) if text.contains(&turn.id()) => {}
+                Heard::Hello(text) => hellos.extend(Hello::parse(&text)),
+            }
+        }
+        hellos
+    }
+
+    /// The places of all instances of a kind.
+    fn places(&self, kind: Kind) -> std::ops::Range<usize> {
+        let first = self.instances.partition_point(|instance| instance.kind() < kind);
+        first..self.instances.partition_point(|instance| instance.kind() <= kind)
+    }
+
+    fn all(&self, kind: Kind) -> &[Instance] {
+        &self.instances[self.places(kind)]
+    }
+
+    fn find(&self, kind: Kind, addr: Addr) -> Option<usize> {
+        self.places(kind).find(|&at| self.instances[at].addr() == addr)
+    }
+
+    /// Adds an instance, and returns its place. Servers keep their places.
+    fn add(&mut self, instance: Instance) -> usize {
+        let at = self.places(instance.kind()).end;
+        self.instances.insert(at, instance);
+        at
+    }
+}

@@ -1,0 +1,104 @@
+//! The leader tells the other replicas to follow the new master.
+//!
+//! The problem: a replica may need a full copy, and then it cannot serve reads for a while.
+//!
+//! The rule (Redis 7.0, `sentinel.c: sentinelFailoverReconfNextSlave, sentinelFailoverDetectEnd`):
+//! only `parallel-syncs` replicas change their master at a time. A replica is done when its INFO
+//! shows a link to the new master. If it shows nothing for ten seconds and there is room, it is
+//! told again and counts as done. Nobody waits for a replica that is SDOWN. When the time of the
+//! failover is over, all the rest are told at once.
+
+use super::Group;
+use crate::port::alert::Signal;
+use crate::sentinel::instance::Kind;
+use crate::sentinel::myself::Turn;
+use crate::words::Few;
+
+const PATIENCE_MS: u64 = 10_000;
+
+/// How far the replicas are that were told, by their places.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Reconf(Few<usize, Progress>);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Progress {
+    Sent { at_ms: u64 },
+    Begun,
+    Done,
+}
+
+impl Reconf {
+    /// The flag of a replica in SENTINEL REPLICAS.
+    pub fn flag(&self, at: usize) -> Option<&'static str> {
+        self.of(at).map(|progress| match progress {
+            Progress::Sent { .. } => "reconf_sent",
+            Progress::Begun => "reconf_inprog",
+            Progress::Done => "reconf_done",
+        })
+    }
+
+    fn of(&self, at: usize) -> Option<Progress> {
+        self.0.get(&at).copied()
+    }
+
+    fn under_way(&self) -> u64 {
+        self.0.values().filter(|&&progress| progress != Progress::Done).count() as u64
+    }
+}
+
+impl Group {
+    pub(super) fn reconfigure_next(&mut self, turn: &mut Turn) {
+        for at in self.followers() {
+            if self.reconf.under_way() >= self.settings.parallel_syncs {
+                return;
+            }
+            let is_connected = self.instances[at].is_connected();
+            let next = match self.reconf.of(at) {
+                None if is_connected => Progress::Sent { at_ms: turn.now_ms() },
+                Some(Progress::Sent { at_ms }) if turn.age_ms(at_ms) > PATIENCE_MS => {
+                    turn.tell(self.alert(Signal::ReconfIgnored, at));
+                    Progress::Done
+                }
+                Some(_) | None => continue,
+            };
+            self.reconf.0.insert(at, next);
+            if is_connected {
+                self.reassign(at, Some(self.announced()), Signal::ReconfSent, turn);
+            }
+        }
+    }
+
+    pub(super) fn reconfigure_rest(&mut self, turn: &mut Turn) {
+        for at in self.followers() {
+            let is_left = matches!(self.reconf.of(at), None | Some(Progress::Begun));
+            if is_left && self.instances[at].is_connected() {
+                self.reassign(at, Some(self.announced()), Signal::ReconfSentLate, turn);
+            }
+        }
+    }
+
+    pub(super) fn are_all_reconfigured(&self) -> bool {
+        let is_done = |at| self.reconf.of(at) == Some(Progress::Done);
+        self.followers().all(|at| is_done(at) || self.instances[at].is_down())
+    }
+
+    /// A replica has sent its INFO.
+    pub(super) fn note_progress(&mut self, at: usize, turn: &mut Turn) {
+        let report = self.instances[at].report();
+        let was_told = matches!(self.reconf.of(at), Some(Progress::Sent { .. }));
+        if was_told && report.master == Some(self.announced()) {
+            self.reconf.0.insert(at, Progress::Begun);
+            turn.tell(self.alert(Signal::ReconfBegun, at));
+        }
+        if self.reconf.of(at) == Some(Progress::Begun) && report.is_linked {
+            self.reconf.0.insert(at, Progress::Done);
+            turn.tell(self.alert(Signal::ReconfDone, at));
+        }
+    }
+
+    /// The places of the replicas that stay replicas.
+    fn followers(&self) -> impl Iterator<Item = usize> + use<> {
+        let chosen = self.chosen();
+        self.places(Kind::Replica).filter(move |&at| Some(at) != chosen)
+    }
+}

@@ -1,0 +1,82 @@
+//! What follows from the INFO of a server.
+//!
+//! The problem: a master that returns after a failover still thinks that it is a master. But so
+//! does a replica that another Sentinel has just promoted, and that one must stay a master.
+//!
+//! The rule (Redis 7.0, `sentinel.c: sentinelRefreshInstanceInfo, sentinelMasterLooksSane`): a
+//! Sentinel corrects a replica only while its own master is well, and only after a wait in which a
+//! hello could bring news. It waits eight seconds for a replica that acts as a master. It waits for
+//! `failover-timeout` if the replica follows another master.
+
+use super::{Group, MASTER};
+use crate::port::alert::Signal;
+use crate::sentinel::instance::{HELLO_MS, INFO_MS, Kind};
+use crate::sentinel::myself::Turn;
+use crate::words::Addr;
+
+impl Group {
+    pub(super) fn on_info(&mut self, at: usize, info: &str, turn: &mut Turn) {
+        let changes = self.instances[at].on_info(info, turn.now_ms());
+        let (kind, role) = (self.instances[at].kind(), self.instances[at].report().role);
+        if changes.has_restarted {
+            turn.tell(self.alert(Signal::Reboot, at));
+        }
+        if at == MASTER {
+            self.learn_replicas(turn);
+        }
+        if changes.has_other_role {
+            let signal = if role == kind { Signal::ExpectedRole } else { Signal::UnexpectedRole };
+            turn.tell(self.alert(signal, at).saying("new reported role is").saying(role.name()));
+        }
+        if kind != Kind::Replica || turn.is_tilted() {
+            return;
+        }
+        if role == Kind::Master && self.chosen() == Some(at) {
+            return self.on_promotion(at, turn);
+        }
+        if let Some(signal) = self.correction(at, turn) {
+            self.reassign(at, Some(self.master().addr()), signal, turn);
+        }
+        if role == Kind::Replica {
+            self.note_progress(at, turn);
+        }
+    }
+
+    /// Tells a server to follow a master, or nobody, for the reason that `signal` names.
+    pub(super) fn reassign(
+        &mut self,
+        at: usize,
+        to: Option<Addr>,
+        signal: Signal,
+        turn: &mut Turn,
+    ) {
+        turn.because_of(self.alert(signal, at), |turn| self.instances[at].reassign(to, turn));
+    }
+
+    fn learn_replicas(&mut self, turn: &mut Turn) {
+        for addr in self.master().report().replicas.clone() {
+            if self.find(Kind::Replica, addr).is_none() {
+                self.add_replica(addr, turn);
+                turn.save();
+            }
+        }
+    }
+
+    /// Why a replica must now be told to follow the master, if it must.
+    fn correction(&self, at: usize, turn: &Turn) -> Option<Signal> {
+        let (master, replica) = (self.master(), &self.instances[at]);
+        let (signal, wait_ms) = if replica.report().role == Kind::Master {
+            (Signal::Convert, 4 * HELLO_MS)
+        } else if replica.report().master != Some(master.addr()) {
+            (Signal::Fix, self.settings.failover_timeout_ms)
+        } else {
+            return None;
+        };
+        let is_master_well = master.report().role == Kind::Master
+            && !master.is_down()
+            && !turn.is_older(master.reported_ms(), 2 * INFO_MS);
+        let has_waited = turn.is_older(replica.health().marked_ms(), wait_ms)
+            && turn.age_ms(replica.follows_since_ms()) > wait_ms;
+        (is_master_well && has_waited).then_some(signal)
+    }
+}

@@ -1,0 +1,86 @@
+//! One connection of a Sentinel, on which it is an ordinary client.
+//!
+//! Calls may be made before the connection is established; they leave when it is. Replies come in
+//! the order of the calls, so the link remembers what each call was for.
+
+use std::collections::VecDeque;
+
+use bytes::{Bytes, BytesMut};
+
+use crate::data::{Reply, decode_reply, encode_call};
+use crate::port::{Effect, Packet, Service};
+use crate::server::Server;
+use crate::words::{Addr, ConnId};
+
+/// What a call was made for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Purpose {
+    Ping,
+    Info,
+    Hello,
+    Opinion,
+    /// Nobody reads its reply.
+    Order,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Link {
+    conn: ConnId,
+    opened_ms: u64,
+    is_up: bool,
+    unsent: BytesMut,
+    unread: BytesMut,
+    pending: VecDeque<Purpose>,
+}
+
+impl Link {
+    pub fn open(to: Addr, server: &mut Server) -> Link {
+        let conn = server.next_conn();
+        let Addr { ip: to, port, .. } = to;
+        server.out().push(Effect::Connect { conn, to, port, service: Service::Client });
+        let (unsent, unread, pending) = Default::default();
+        Link { conn, opened_ms: server.now_ms(), is_up: false, unsent, unread, pending }
+    }
+
+    pub fn close(self, server: &mut Server) {
+        server.out().push(Effect::Close { conn: self.conn });
+    }
+
+    pub fn conn(&self) -> ConnId {
+        self.conn
+    }
+
+    pub fn opened_ms(&self) -> u64 {
+        self.opened_ms
+    }
+
+    /// How many calls have no reply yet.
+    pub fn pending(&self) -> usize {
+        self.pending.len()
+    }
+
+    /// Adds a call to those that leave with the next [`Link::flush`].
+    pub fn call(&mut self, purpose: Purpose, words: &[&str]) {
+        let args: Vec<Bytes> = words.iter().map(|&word| word.to_owned().into()).collect();
+        self.unsent.extend_from_slice(&encode_call(&args));
+        self.pending.push_back(purpose);
+    }
+
+    pub fn flush(&mut self, server: &mut Server) {
+        if self.is_up && !self.unsent.is_empty() {
+            server.out().send(self.conn, Packet::Client(std::mem::take(&mut self.unsent).freeze()));
+        }
+    }
+
+    pub fn on_up(&mut self, server: &mut Server) {
+        self.is_up = true;
+        self.flush(server);
+    }
+
+    /// The replies that these bytes complete. A message of a channel has no purpose.
+    pub fn read(&mut self, bytes: &[u8]) -> Vec<(Option<Purpose>, Reply)> {
+        self.unread.extend_from_slice(bytes);
+        let replies = std::iter::from_fn(|| decode_reply(&mut self.unread).ok()?);
+        replies.map(|reply| (self.pending.pop_front(), reply)).collect()
+    }
+}

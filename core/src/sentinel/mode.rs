@@ -1,0 +1,75 @@
+//! What a server asks of its Sentinel: which commands there are, and what they do.
+//!
+//! The rule (Redis 7.0, `server.c: populateCommandTable`): a Sentinel has no keys. It knows only
+//! SENTINEL and a few commands about connections and channels; all others are unknown.
+
+use bytes::Bytes;
+
+use super::{Sentinel, commands};
+use crate::data::{self, Reply, Spec};
+use crate::port::bus::Publication;
+use crate::server::{Additions, Asked, Heard, Mode, Reach, Server};
+use crate::words::ConnId;
+
+/// The commands that a Sentinel answers as every server does.
+#[rustfmt::skip]
+const COMMON: &[&str] = &[
+    "acl", "auth", "client", "command", "hello", "ping", "psubscribe", "punsubscribe", "shutdown",
+    "subscribe", "unsubscribe",
+];
+
+impl Mode for Sentinel {
+    fn keeps(&self, command: &[u8]) -> bool {
+        COMMON.iter().any(|name| command.eq_ignore_ascii_case(name.as_bytes()))
+    }
+
+    fn find(&self, args: &[Bytes]) -> Result<&'static Spec, Reply> {
+        commands::find(args).ok_or_else(|| match args {
+            [name, ..] if !name.eq_ignore_ascii_case(b"sentinel") => data::unknown_command(args),
+            [_] => commands::FAMILY.wrong_arity(),
+            _ => data::unknown_subcommand(args),
+        })
+    }
+
+    fn commands(&self) -> Vec<&'static Spec> {
+        commands::specs().chain([&commands::FAMILY]).collect()
+    }
+
+    fn run(
+        &mut self,
+        server: &mut Server,
+        command: &'static Spec,
+        client: ConnId,
+        args: &[Bytes],
+    ) -> Reply {
+        commands::run(self, server, command, client, args)
+    }
+
+    fn additions(&self) -> Additions {
+        Additions::NONE
+    }
+
+    fn redirect(&self, _: &Server, _: &Spec, _: &[Asked<'_>], _: ConnId) -> Option<Reply> {
+        None
+    }
+
+    fn turns_away(&self, _: &Server, _: ConnId, _: &Spec, _: &Bytes) -> Option<Reply> {
+        None
+    }
+
+    fn obey(&mut self, _: &mut Server, _: &[Bytes]) {}
+
+    fn hear_taker(&mut self, _: &mut Server, _: ConnId, _: Heard) {}
+
+    fn debug(&mut self, _: &mut Server, _: ConnId, _: &[Bytes]) -> Option<Reply> {
+        None
+    }
+
+    fn publish(&mut self, _: &mut Server, _: Publication, _: Reach) {}
+
+    fn follow_settings(&mut self, _: &mut Server) {}
+
+    fn links(&self) -> u64 {
+        0
+    }
+}

@@ -1,0 +1,69 @@
+//! Commands that only some versions have, or that these have otherwise.
+//!
+//! A profile names the tables of its version. What stands there counts before what all have.
+
+use bytes::Bytes;
+
+use super::client;
+use super::{Command, ServerRow};
+use crate::data::{IS_WHOLE, NEWER, Row, Spec};
+
+const SINCE_7_2: &[&[ServerRow]] = if IS_WHOLE { &[client::SINCE_7_2] } else { &[] };
+
+/// The tables of one version.
+#[derive(Clone, Copy)]
+pub struct Additions {
+    data: &'static [&'static [Row]],
+    server: &'static [&'static [ServerRow]],
+}
+
+/// Tables are the same if they are in one place.
+impl PartialEq for Additions {
+    fn eq(&self, other: &Additions) -> bool {
+        std::ptr::eq(self.data, other.data) && std::ptr::eq(self.server, other.server)
+    }
+}
+
+impl Eq for Additions {}
+
+impl Additions {
+    pub const NONE: Additions = Additions { data: &[], server: &[] };
+    pub const REDIS_8_0: Additions = Additions { data: NEWER[0], server: SINCE_7_2 };
+    pub const VALKEY_8_1: Additions = Additions { data: NEWER[1], server: SINCE_7_2 };
+    pub const VALKEY_9: Additions = Additions { data: NEWER[2], server: SINCE_7_2 };
+
+    /// The commands about keys.
+    pub fn rows(self) -> impl Iterator<Item = &'static Row> {
+        let tables = if IS_WHOLE { self.data } else { &[] };
+        tables.iter().copied().flatten()
+    }
+
+    fn server_rows(self) -> impl Iterator<Item = &'static ServerRow> {
+        let tables = if IS_WHOLE { self.server } else { &[] };
+        tables.iter().copied().flatten()
+    }
+
+    pub fn specs(self) -> impl Iterator<Item = &'static Spec> {
+        let of_data = self.rows().map(|row| &row.spec);
+        of_data.chain(self.server_rows().map(|row| &row.spec))
+    }
+
+    /// The row of a call about keys.
+    pub fn row(self, call: &[Bytes]) -> Option<&'static Row> {
+        self.rows().find(|row| is_meant(&row.spec, call))
+    }
+
+    pub(in crate::server) fn find(self, call: &[Bytes]) -> Option<Command> {
+        let of_server = || self.server_rows().find(|row| is_meant(&row.spec, call));
+        self.row(call).map(Command::Data).or_else(|| of_server().map(Command::Server))
+    }
+}
+
+/// Whether a call names a command, which may have two words.
+pub fn is_meant(spec: &Spec, call: &[Bytes]) -> bool {
+    let mut words = spec.name.split('|');
+    words.all({
+        let mut said = call.iter();
+        move |word| said.next().is_some_and(|said| said.eq_ignore_ascii_case(word.as_bytes()))
+    })
+}

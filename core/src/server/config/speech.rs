@@ -1,0 +1,65 @@
+//! What a server says of itself: its name, its version, and the lines of INFO that others lack.
+
+/// The words of one version.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct Speech {
+    /// `redis` or `valkey`.
+    pub name: &'static str,
+    pub release: &'static str,
+    /// What programs are told which ask for the version of Redis.
+    pub redis_version: &'static str,
+    pub build_id: &'static str,
+    /// The modules that it brings along, each with its path.
+    pub modules: &'static [(&'static str, &'static str)],
+    /// INFO tells the name too, and calls the mode that of a server.
+    pub tells_name: bool,
+    /// INFO tells where it listens.
+    pub tells_listeners: bool,
+    /// Lines of INFO about what a replica keeps while it copies everything.
+    pub sync_buffers: &'static [&'static str],
+    /// INFO tells which replicas wait, and of which type each one is.
+    pub tells_waiting_replicas: bool,
+}
+
+impl Speech {
+    pub const REDIS_7_0: Speech = Speech {
+        name: "redis",
+        release: "7.0.15",
+        redis_version: "7.0.15",
+        build_id: "ae4d7c971a948f0",
+        modules: &[],
+        tells_name: false,
+        tells_listeners: false,
+        sync_buffers: &[],
+        tells_waiting_replicas: false,
+    };
+
+    pub const REDIS_8_0: Speech = Speech {
+        release: "8.0.2",
+        redis_version: "8.0.2",
+        build_id: "b843bbd074c0e1da",
+        modules: &[("vectorset", "")],
+        tells_listeners: true,
+        sync_buffers: &["replica_full_sync_buffer_size", "replica_full_sync_buffer_peak"],
+        ..Speech::REDIS_7_0
+    };
+
+    pub const VALKEY_8_1: Speech = Speech {
+        name: "valkey",
+        release: "8.1.1",
+        redis_version: "7.2.4",
+        build_id: "384b3c0d511f998a",
+        tells_name: true,
+        tells_listeners: true,
+        sync_buffers: &["replicas_repl_buffer_size", "replicas_repl_buffer_peak"],
+        tells_waiting_replicas: true,
+        ..Speech::REDIS_7_0
+    };
+
+    pub const VALKEY_9: Speech = Speech {
+        release: "9.1.2",
+        build_id: "9108e8f1788612b",
+        modules: &[("lua", "lua")],
+        ..Speech::VALKEY_8_1
+    };
+}

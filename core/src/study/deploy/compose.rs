@@ -1,0 +1,82 @@
+//! A file for Docker Compose.
+//!
+//! Nodes speak to each other by addresses, which are fixed here. Clients hear names, because not
+//! every system lets them reach the addresses of containers.
+
+use super::founding::Founding;
+use super::indented;
+use super::plan::Plan;
+use super::secrets::{ADMIN, AUTHORITY, OF_NODES};
+
+const FILE: &str = include_str!("compose.yaml");
+const NODE: &str = include_str!("compose_node.yaml");
+
+/// Where Compose puts secrets.
+const SECRETS: &str = "/run/secrets";
+
+/// From where clients come; nodes tell them addresses that they can reach.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Clients {
+    /// Programs on the same machine.
+    Host,
+    /// Other services in the same file.
+    Services,
+}
+
+pub fn write(plan: &Plan, clients: Clients) -> String {
+    let places = plan.ports().enumerate();
+    let places = places.map(|(index, port)| format!("{}:{port}", address(index))).collect();
+    let founding = Founding { plan, places, address: str::to_owned, secrets: SECRETS };
+    let first = plan.ports().next().unwrap_or_default();
+    let reach = match clients {
+        Clients::Host => plan.reach(&format!(" -c -p {first}"), "secrets"),
+        Clients::Services => format!("other services of this file find it at node-{first}:{first}"),
+    };
+    let nodes = plan.ports().enumerate().map(|(index, port)| node(plan, clients, index, port));
+    let volumes = plan.ports().map(|port| format!("  data-{port}:\n"));
+    let mut file = plan
+        .fill(FILE, SECRETS)
+        .replace("REACH", &reach)
+        .replace("NODES\n", &nodes.collect::<String>())
+        .replace("VOLUMES\n", &volumes.collect::<String>())
+        // Compose takes one dollar sign for a variable of its own.
+        .replace("FORM\n", &indented(&founding.script().replace('$', "$$"), 8));
+    if plan.secrets.is_none() {
+        return file.replace("GIVEN\n", "");
+    }
+    file = file.replace("\nGIVEN\n\n", &format!("\n  secrets: [{}]\n\n", OF_NODES.join(", ")));
+    file = file.replace("GIVEN\n", &format!("    secrets: [{AUTHORITY}, {ADMIN}]\n"));
+    file += "\nsecrets:\n";
+    for name in OF_NODES.into_iter().chain([ADMIN]) {
+        file += &format!("  {name}: {{ file: ./secrets/{name} }}\n");
+    }
+    file
+}
+
+/// By which names and addresses clients and nodes find the nodes.
+pub fn names(count: usize, first_port: u16) -> Vec<String> {
+    let ports = (usize::from(first_port)..).take(count);
+    let usual = ["localhost", "127.0.0.1", "::1"].map(str::to_owned);
+    let own = ports.enumerate().flat_map(|(index, port)| [format!("node-{port}"), address(index)]);
+    usual.into_iter().chain(own).collect()
+}
+
+fn address(index: usize) -> String {
+    format!("172.30.77.{}", 10 + index)
+}
+
+fn node(plan: &Plan, clients: Clients, index: usize, port: usize) -> String {
+    let (name, ports) = match clients {
+        Clients::Host => {
+            ("localhost".to_owned(), format!("    ports: [\"127.0.0.1:{port}:{port}\"]\n"))
+        }
+        Clients::Services => (format!("node-{port}"), String::new()),
+    };
+    let node = plan
+        .fill(NODE, SECRETS)
+        .replace("BIND", "ADDRESS 127.0.0.1")
+        .replace("PORT", &port.to_string())
+        .replace("NAME", &name)
+        .replace("ADDRESS", &address(index));
+    node + &ports
+}

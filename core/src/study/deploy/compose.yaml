@@ -1,0 +1,31 @@
+# SUMMARY
+#
+#   docker compose up -d       start it; it is ready after a few seconds
+#   docker compose logs form   see whether it is
+#   REACH
+#   docker compose down        stop it; with -v, its data is deleted, too
+name: hashslot
+
+x-node: &node
+  image: IMAGE
+  restart: unless-stopped
+GIVEN
+
+services:
+NODES
+  form:
+    image: IMAGE
+    networks: [nodes]
+GIVEN
+    command:
+      - sh
+      - -c
+      - |
+FORM
+
+networks:
+  nodes:
+    ipam: { config: [{ subnet: 172.30.77.0/24 }] }
+
+volumes:
+VOLUMES

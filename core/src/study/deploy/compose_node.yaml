@@ -1,0 +1,8 @@
+  node-PORT:
+    <<: *node
+    command: >-
+      SERVER LISTEN --dir /data
+      SETTINGS
+      --cluster-announce-hostname NAME --cluster-preferred-endpoint-type hostname
+    volumes: ["data-PORT:/data"]
+    networks: { nodes: { ipv4_address: ADDRESS } }

@@ -1,0 +1,66 @@
+//! The shell script that forms a cluster of empty nodes, for whatever starts them.
+
+use super::plan::Plan;
+
+const SCRIPT: &str = include_str!("founding.sh");
+
+pub struct Founding<'a> {
+    pub plan: &'a Plan,
+    /// Where each node is, as `HOST:PORT`.
+    pub places: Vec<String>,
+    /// What gives the address of a host in the shell: nodes meet by addresses, not by names.
+    pub address: fn(&str) -> String,
+    /// The folder of the secrets.
+    pub secrets: &'a str,
+}
+
+impl Founding<'_> {
+    pub fn script(&self) -> String {
+        let login = match self.plan.secrets {
+            Some(_) => format!(
+                "REDISCLI_AUTH=\"$(cat {}/admin.password)\"\nexport REDISCLI_AUTH\n",
+                self.secrets
+            ),
+            None => String::new(),
+        };
+        let all = self.places.join(" ");
+        let replicas = self.plan.shape.nodes.iter().filter(|node| node.master.is_some()).count();
+        self.plan
+            .fill(SCRIPT, self.secrets)
+            .replace("LOGIN\n", &login)
+            .replace("REPLICAS", &replicas.to_string())
+            .replace("COUNT", &self.places.len().to_string())
+            .replace("NODES", &all)
+            .replace("FIRST", &self.places[0])
+            .replace("ORDERS\n", &self.orders())
+    }
+
+    fn orders(&self) -> String {
+        let nodes = || self.plan.shape.nodes.iter().zip(&self.places).enumerate();
+        let mut lines = Vec::new();
+        for (index, (node, place)) in nodes() {
+            let ends = node.slots.iter().flat_map(|range| [range.first, range.last]);
+            let ends: Vec<String> = ends.map(|slot| slot.to_string()).collect();
+            if !ends.is_empty() {
+                lines.push(format!("order {place} cluster addslotsrange {}", ends.join(" ")));
+            }
+            lines.push(format!("order {place} cluster set-config-epoch {}", index + 1));
+        }
+        for place in &self.places[1..] {
+            let (host, port) = place.rsplit_once(':').expect("a place has a port");
+            let address = (self.address)(host);
+            lines.push(format!("order {} cluster meet {address} {port}", self.places[0]));
+        }
+        lines.push("for node in $nodes; do await knows_all \"$node\"; done".to_owned());
+        for (_, (node, place)) in nodes() {
+            if let Some(master) = node.master {
+                let master = &self.places[master];
+                lines.push(format!(
+                    "order {place} cluster replicate \"$(ask {master} cluster myid)\""
+                ));
+            }
+        }
+        lines.push("for node in $nodes; do await knows_replicas \"$node\"; done".to_owned());
+        lines.iter().map(|line| format!("    {line}\n")).collect()
+    }
+}

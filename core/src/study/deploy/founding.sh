@@ -1,0 +1,38 @@
+# Forms the cluster, unless it has formed before. Each order is repeated until its node takes it.
+set -eu
+LOGIN
+nodes="NODES"
+ask() {
+    place="$1"
+    shift
+    CLIENT -h "${place%:*}" -p "${place##*:}" "$@"
+}
+known() { ask "$1" cluster info | tr -d '\r' | sed -n 's/^cluster_known_nodes://p'; }
+order() {
+    for _ in $(seq 300); do
+        answer="$(ask "$@" 2>&1 || true)"
+        [ "$answer" != OK ] || return 0
+        sleep 0.2
+    done
+    echo "$*: $answer" >&2
+    exit 1
+}
+await() {
+    for _ in $(seq 600); do
+        ! "$@" || return 0
+        sleep 0.2
+    done
+    echo "It takes too long: $*" >&2
+    exit 1
+}
+answers() { [ "$(ask "$1" ping 2>/dev/null)" = PONG ]; }
+knows_all() { [ "$(known "$1")" = COUNT ]; }
+knows_replicas() { [ "$(ask "$1" cluster nodes | grep -c slave)" = REPLICAS ]; }
+is_well() { ask "$1" cluster info | grep -q cluster_state:ok; }
+
+for node in $nodes; do await answers "$node"; done
+if [ "$(known FIRST)" = 1 ]; then
+ORDERS
+fi
+for node in $nodes; do await is_well "$node"; done
+echo "The cluster is ready."

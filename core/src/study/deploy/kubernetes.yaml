@@ -1,0 +1,79 @@
+# SUMMARY
+#
+#   kubectl apply -f FILE                                 start it
+#   kubectl wait --for=condition=complete job/hashslot    wait until it is ready
+#   kubectl exec -it hashslot-0 -- REACH
+#   kubectl delete -f FILE                                stop it; its volumes stay
+apiVersion: v1
+kind: Service
+metadata: { name: hashslot }
+spec:
+  clusterIP: None
+  selector: { app: hashslot }
+  ports:
+    - { name: client, port: 6379 }
+---
+PLACES
+SECRET
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: hashslot }
+data:
+  start.sh: |
+    own="hashslot-node-${HOSTNAME##*-}"
+    until address="$(getent hosts "$own")"; do sleep 0.2; done
+    exec SERVER LISTEN --dir /data \
+        SETTINGS \
+        --cluster-announce-ip "${address%% *}" ANNOUNCED
+  form.sh: |
+FORM
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: hashslot }
+spec:
+  serviceName: hashslot
+  replicas: COUNT
+  podManagementPolicy: Parallel
+  selector: { matchLabels: { app: hashslot } }
+  template:
+    metadata: { labels: { app: hashslot } }
+    spec:
+      containers:
+        - name: node
+          image: IMAGE
+          command: [sh, /scripts/start.sh]
+          ports:
+            - { name: client, containerPort: 6379 }
+            - { name: bus, containerPort: 16379 }
+          readinessProbe: { tcpSocket: { port: 6379 } }
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: scripts, mountPath: /scripts }
+MOUNTED
+      volumes:
+        - { name: scripts, configMap: { name: hashslot } }
+GIVEN
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: { requests: { storage: 1Gi } }
+---
+apiVersion: batch/v1
+kind: Job
+metadata: { name: hashslot }
+spec:
+  template:
+    spec:
+      restartPolicy: OnFailure
+      containers:
+        - name: form
+          image: IMAGE
+          command: [sh, /scripts/form.sh]
+          volumeMounts:
+            - { name: scripts, mountPath: /scripts }
+MOUNTED
+      volumes:
+        - { name: scripts, configMap: { name: hashslot } }
+GIVEN

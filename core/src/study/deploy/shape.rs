@@ -1,0 +1,147 @@
+//! What a cluster is made of: who serves which slots, and who follows whom.
+//!
+//! The problem: the same cluster is told by a real node, by a simulated one, and by a lesson, and
+//! each has other names for its nodes. The idea: nodes are known by their places in one order, in
+//! which a lesson names them 7000 and up. Masters come first, by their first slot; then the first
+//! replica of each in the same order, then the second ones. Nodes without slots come last.
+
+use crate::node::{Belief, Opinion, Role, Version};
+use crate::words::{NodeId, SlotRange, Span};
+use crate::world::World;
+use crate::world::setup::slots_of;
+
+/// What somebody says of a node.
+#[derive(Clone, Debug)]
+pub struct Known {
+    pub id: NodeId,
+    pub master: Option<NodeId>,
+    pub slots: Vec<SlotRange>,
+    pub has_failed: bool,
+}
+
+/// A place in the order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Seat {
+    /// Who sits there, by its place among those that are known.
+    pub known: usize,
+    /// The seat of its master.
+    pub master: Option<usize>,
+}
+
+/// Puts nodes into the order.
+pub fn seats(known: &[Known]) -> Vec<Seat> {
+    let first_slot = |&index: &usize| known[index].slots.iter().map(|range| range.first).min();
+    let all = 0..known.len();
+    let (mut masters, others): (Vec<usize>, Vec<usize>) =
+        all.partition(|&index| !known[index].slots.is_empty());
+    masters.sort_by_key(first_slot);
+    let master_of =
+        |node: usize| masters.iter().position(|&one| Some(known[one].id) == known[node].master);
+    let mut followers: Vec<Vec<usize>> = vec![Vec::new(); masters.len()];
+    let mut rest: Vec<usize> = Vec::new();
+    for index in others {
+        match master_of(index) {
+            Some(master) => followers[master].push(index),
+            None => rest.push(index),
+        }
+    }
+    followers.iter_mut().for_each(|row| row.sort_by_key(|&index| known[index].id));
+    let deepest = followers.iter().map(Vec::len).max().unwrap_or(0);
+    let ranked =
+        (0..deepest).flat_map(|rank| followers.iter().filter_map(move |row| row.get(rank)));
+    let order = masters.iter().chain(ranked).chain(&rest);
+    order.map(|&index| Seat { known: index, master: master_of(index) }).collect()
+}
+
+/// A cluster, as far as one can build another one like it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Shape {
+    pub version: Version,
+    pub node_timeout: Span,
+    /// In the order above.
+    pub nodes: Vec<Node>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Node {
+    pub slots: Vec<SlotRange>,
+    /// By its place among the nodes.
+    pub master: Option<usize>,
+    pub has_failed: bool,
+}
+
+impl Shape {
+    pub fn new(version: Version, node_timeout: Span, known: &[Known]) -> Shape {
+        let node = |seat: Seat| {
+            let Known { slots, has_failed, .. } = known[seat.known].clone();
+            Node { slots, master: seat.master, has_failed }
+        };
+        Shape { version, node_timeout, nodes: seats(known).into_iter().map(node).collect() }
+    }
+
+    /// The cluster of a simulated world, as its newest master sees it.
+    pub fn of(world: &World) -> Option<Shape> {
+        let serves = |node: &crate::node::Node| {
+            node.is_master()
+                && node.beliefs().any(|one| one.id == node.id() && !one.slots.is_empty())
+        };
+        // A master that was replaced may not know it, and its config epoch is lower.
+        let masters = world.servers().map(|(_, _, server)| server).filter(|it| serves(&it.node));
+        let server = masters.max_by_key(|it| (it.is_running(), it.node.config_epoch()))?;
+        let known = |belief: Belief| Known {
+            id: belief.id,
+            master: match belief.role {
+                Role::Master | Role::Sentinel => None,
+                Role::Replica { of } => of,
+            },
+            slots: belief.slots.ranges(),
+            has_failed: belief.opinion == Opinion::Fail,
+        };
+        let known: Vec<Known> = server.node.beliefs().map(known).collect();
+        let node_timeout = Span::from_millis(server.node.config().node_timeout_ms);
+        Some(Shape::new(world.setup().profile.version, node_timeout, &known))
+    }
+
+    /// How many masters it has, and how many replicas each of them, if `redis-cli --cluster create`
+    /// would build it like this.
+    pub fn evenly(&self) -> Option<(u16, u16)> {
+        let masters = self.nodes.iter().filter(|node| !node.slots.is_empty()).count();
+        let (masters, all) = (u16::try_from(masters).ok()?, u16::try_from(self.nodes.len()).ok()?);
+        if masters == 0 || all % masters != 0 {
+            return None;
+        }
+        let is_usual = |(index, node): (usize, &Node)| {
+            let index = index as u16;
+            let wanted = slots_of(index, masters);
+            let slots: Vec<(u64, u64)> = node
+                .slots
+                .iter()
+                .map(|range| (range.first.number().into(), range.last.number().into()))
+                .collect();
+            let master = (index >= masters).then(|| usize::from((index - masters) % masters));
+            slots == Vec::from_iter(wanted) && node.master == master
+        };
+        let is_even = self.nodes.iter().enumerate().all(is_usual);
+        is_even.then_some((masters, all / masters - 1))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::world::Setup;
+
+    #[test]
+    fn a_simulated_cluster_is_told_as_it_was_set_up() {
+        let setup = Setup { masters: 4, replicas: 2, ..Setup::default() };
+        let shape = Shape::of(&World::formed(setup.clone())).expect("it has a master");
+        assert_eq!((shape.nodes.len(), shape.evenly()), (12, Some((4, 2))));
+        assert_eq!(
+            Shape::of(&World::new(Setup { masters: 0, replicas: 0, empty: 3, ..setup })),
+            None
+        );
+        let mut other = shape.clone();
+        other.nodes[5].master = Some(0);
+        assert_eq!(other.evenly(), None);
+    }
+}

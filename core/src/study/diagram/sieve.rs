@@ -1,0 +1,101 @@
+//! Which rows of a diagram are shown: by topic, by lane, and by words.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Diagram, Row};
+use crate::node::Kind;
+use crate::view::is_news;
+use crate::world::event::What;
+use crate::world::{Event, EventKind, World};
+
+/// What an event is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Topic {
+    /// What the person does, and what nodes decide.
+    Decision,
+    Hazard,
+    /// A message between nodes that changes something.
+    News,
+    Client,
+    Workload,
+    Replication,
+    Heartbeat,
+    /// Connections, the network, and what nodes only write down.
+    Detail,
+}
+
+impl Topic {
+    /// All topics with their names; at first, a diagram shows [`Topic::USUAL`].
+    pub const ALL: [(Topic, &str); 8] = [
+        (Topic::Decision, "decisions"),
+        (Topic::Hazard, "hazards"),
+        (Topic::News, "news"),
+        (Topic::Client, "clients"),
+        (Topic::Workload, "workload"),
+        (Topic::Replication, "replication"),
+        (Topic::Heartbeat, "heartbeats"),
+        (Topic::Detail, "details"),
+    ];
+    pub const USUAL: [Topic; 4] = [Topic::Decision, Topic::Hazard, Topic::News, Topic::Client];
+
+    pub(super) fn of(event: &Event, world: &World) -> Topic {
+        let of_client = |peer| match world.workload() {
+            Some((actor, _)) if actor == event.id.owner || Some(actor) == peer => Topic::Workload,
+            _ => Topic::Client,
+        };
+        let routine = if event.changed { Topic::News } else { Topic::Heartbeat };
+        let is_node = |actor| world.server(actor).is_some();
+        match &event.kind {
+            EventKind::Hazard(_) => Topic::Hazard,
+            EventKind::Client(_) => of_client(None),
+            EventKind::Sent { what, to: peer, .. }
+            | EventKind::Received { what, from: peer, .. } => match what {
+                What::Bus { kind: Kind::Ping | Kind::Pong, .. } => routine,
+                What::Bus { .. } | What::News(_) => Topic::News,
+                What::Replication { .. } => Topic::Replication,
+                What::Client { .. } if is_node(event.id.owner) && peer.is_some_and(is_node) => {
+                    routine
+                }
+                What::Client { .. } => of_client(*peer),
+                What::End => Topic::Detail,
+            },
+            _ if is_news(event) => Topic::Decision,
+            _ => Topic::Detail,
+        }
+    }
+}
+
+/// What a person wants to see.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Sieve {
+    pub topics: Vec<Topic>,
+    /// Only the events of this lane, and its messages.
+    pub lane: Option<u16>,
+    /// Only sentences with this in them, whatever its case.
+    pub words: String,
+}
+
+impl Default for Sieve {
+    fn default() -> Sieve {
+        Sieve { topics: Topic::USUAL.to_vec(), lane: None, words: String::new() }
+    }
+}
+
+impl Sieve {
+    /// The places of the rows that pass. Both ends of a message pass, or neither.
+    pub fn rows(&self, diagram: &Diagram) -> Vec<u32> {
+        let words = self.words.trim().to_ascii_lowercase();
+        let has_words =
+            |said: &String| words.is_empty() || said.to_ascii_lowercase().contains(&words);
+        let has_words: Vec<bool> = diagram.sentences.iter().map(has_words).collect();
+        let fits = |row: &Row| {
+            has_words[row.sentence as usize] && self.lane.is_none_or(|lane| lane == row.lane)
+        };
+        let passes = |row: &Row| {
+            self.topics.contains(&row.topic)
+                && (fits(row)
+                    || row.partner.is_some_and(|other| fits(&diagram.rows[other as usize])))
+        };
+        (0..).zip(&diagram.rows).filter(|(_, row)| passes(row)).map(|(place, _)| place).collect()
+    }
+}

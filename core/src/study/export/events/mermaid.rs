@@ -1,0 +1,55 @@
+//! A run as a sequence diagram, in the language of Mermaid.
+
+use std::collections::BTreeSet;
+
+use super::Events;
+use crate::view::named;
+use crate::words::ActorId;
+use crate::world::event::{Event, EventKind, Life};
+
+pub fn write(story: &Events<'_>) -> String {
+    let mut text = "sequenceDiagram\n".to_owned();
+    let all: BTreeSet<ActorId> = story.events.iter().flat_map(|event| takers_part(event)).collect();
+    for actor in all {
+        let is_known = story.session.world().actors().any(|known| known == actor);
+        let name = if is_known { plain(story.names.actor(actor)) } else { "you".to_owned() };
+        text += &format!("    participant {} as {name}\n", id(actor));
+    }
+    for event in &story.events {
+        let owner = id(event.id.owner);
+        let line = story.line(event);
+        text += &match &event.kind {
+            EventKind::Received { from: Some(from), what, .. } => {
+                format!("    {}->>{owner}: {}\n", id(*from), plain(&named(what)))
+            }
+            // It is the sender's arrow already.
+            EventKind::Sent { .. } => String::new(),
+            EventKind::Life(Life::Killed | Life::Crashed) => {
+                format!("    Note over {owner}: {} ✕ {}\n", line.time(), plain(&line.text))
+            }
+            _ => format!("    Note over {owner}: {} {}\n", line.time(), plain(&line.text)),
+        };
+    }
+    text
+}
+
+fn takers_part(event: &Event) -> Vec<ActorId> {
+    match event.kind {
+        EventKind::Received { from: Some(from), .. } => vec![from, event.id.owner],
+        _ => vec![event.id.owner],
+    }
+}
+
+fn id(actor: ActorId) -> String {
+    format!("n{}", actor.0)
+}
+
+/// A text in which nothing means anything to Mermaid.
+fn plain(text: &str) -> String {
+    let letter = |c: char| match c {
+        '#' | ';' | '<' | '>' | '&' | '%' => format!("#{};", u32::from(c)),
+        '\n' | '\r' => " ".to_owned(),
+        _ => c.to_string(),
+    };
+    text.chars().map(letter).collect()
+}

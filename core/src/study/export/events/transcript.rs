@@ -1,0 +1,38 @@
+//! A run as a person sees it in redis-cli: prompts, commands and answers. Other steps are comments.
+
+use super::Events;
+use crate::lab::lines_of;
+use crate::words::quote_arg;
+use crate::world::EventKind;
+use crate::world::client::ClientNote;
+use crate::world::step::Step;
+
+pub fn write(story: &Events<'_>) -> String {
+    let world = story.session.world();
+    let mut lines = Vec::new();
+    for (place, event) in story.events.iter().enumerate() {
+        let EventKind::Step(step) = &event.kind else {
+            lines.extend(lines_of(world, event));
+            continue;
+        };
+        let Step::Command { client, args, .. } = &**step else {
+            lines.push(format!("# {}: {step}", story.line(event).time()));
+            continue;
+        };
+        // The prompt names the node that the client turns to first.
+        let actor = world.client(client).map(|(actor, _)| actor);
+        let next = story.events[place..].iter().find(|later| {
+            Some(later.id.owner) == actor && matches!(later.kind, EventKind::Client(_))
+        });
+        let node = next.and_then(|next| match &next.kind {
+            EventKind::Client(note) => match **note {
+                ClientNote::Asked { node, .. } => Some(node.to_string()),
+                _ => None,
+            },
+            _ => None,
+        });
+        let words: Vec<String> = args.iter().map(|arg| quote_arg(arg)).collect();
+        lines.push(format!("{}> {}", node.as_deref().unwrap_or("not connected"), words.join(" ")));
+    }
+    lines.into_iter().map(|line| line + "\n").collect()
+}

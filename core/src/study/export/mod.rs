@@ -1,0 +1,62 @@
+//! A run as a file for documents, for other programs, and for a class.
+
+mod events;
+pub mod lesson;
+
+use serde::{Deserialize, Serialize};
+
+use super::Run;
+use super::deploy::compose::{self, Clients};
+use super::deploy::shape::Shape;
+use super::deploy::{NODES_MAX, Plan};
+use crate::lesson::Stage;
+use crate::words::Span;
+
+pub use events::{Detail, Events};
+
+/// A kind of file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Format {
+    Lesson,
+    Transcript,
+    Mermaid,
+    JsonLines,
+    Shiviz,
+    /// For Docker Compose: the cluster as it is at this time of the run.
+    Compose(Span),
+}
+
+impl Format {
+    /// A good name for such a file.
+    pub const fn file(self) -> &'static str {
+        match self {
+            Format::Lesson => "my-lesson.md",
+            Format::Transcript => "redis-cli.txt",
+            Format::Mermaid => "messages.mmd",
+            Format::JsonLines => "events.jsonl",
+            Format::Shiviz => "shiviz.log",
+            Format::Compose(_) => "compose.yaml",
+        }
+    }
+
+    pub(super) fn write(self, run: &Run) -> Result<String, String> {
+        let always = Span::ZERO..=Span::MAX;
+        Ok(match self {
+            Format::Lesson => lesson::of_run(&run.of_steps()?)?,
+            Format::Transcript => Events::of(&run.of_steps()?, always, Detail::News).transcript(),
+            Format::Mermaid => Events::of(&run.with_messages()?, always, Detail::News).mermaid(),
+            Format::JsonLines => Events::of(&run.with_messages()?, always, Detail::All).json(),
+            Format::Shiviz => Events::of(&run.with_messages()?, always, Detail::News).shiviz(),
+            Format::Compose(elapsed) => {
+                let mut session = run.with_facts()?;
+                session.seek(session.world().origin() + elapsed);
+                let shape = Shape::of(session.world())
+                    .ok_or("these nodes are not a cluster at this moment")?;
+                if shape.nodes.len() > NODES_MAX {
+                    return Err(format!("at most {NODES_MAX} nodes can be exported"));
+                }
+                compose::write(&Plan::new(shape, Stage::FIRST_PORT, None, None), Clients::Host)
+            }
+        })
+    }
+}

@@ -1,0 +1,174 @@
+//! The odds of a run, moment by moment, and its point of no return.
+//!
+//! From many moments on, the steps are done again while chance falls out differently; and once
+//! more, but somebody repairs everything at that moment (`explore::odds`). The first says how
+//! likely it was, the second whether it could still be prevented.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Job, Outcome, Run, Study};
+use crate::explore::{Course, Then};
+use crate::words::Span;
+use crate::world::World;
+
+/// So many moments are tried first. Then the time before the point of no return is cut finer.
+const MOMENTS: u64 = 20;
+const FINE: u64 = 8;
+/// It is as good as sure.
+const SURE: f64 = 0.95;
+
+/// The study of a run's odds.
+pub struct Odds {
+    run: Run,
+    rounds: u8,
+    asked: usize,
+    report: OddsReport,
+}
+
+/// What is known so far. Times count from the first step.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+pub struct OddsReport {
+    pub what: String,
+    pub happened_at_ms: u64,
+    pub tries: u64,
+    pub points: Vec<Point>,
+    /// From then on, a repair comes too late in at least 95 percent of the tries.
+    pub no_return_ms: Option<u64>,
+}
+
+/// A moment, and how likely it was then.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Point {
+    pub at_ms: u64,
+    /// In which part of the tries it happens.
+    pub share: f64,
+    /// The same, if everything is repaired at this moment.
+    pub share_repaired: f64,
+}
+
+impl Odds {
+    /// With so many tries from each moment on.
+    pub fn new(run: Run, tries: u64) -> Odds {
+        Odds { run, rounds: 0, asked: 0, report: OddsReport { tries, ..OddsReport::default() } }
+    }
+
+    pub fn report(&self) -> &OddsReport {
+        &self.report
+    }
+
+    /// Jobs for those of so many moments between two times that are new.
+    fn weigh(&mut self, from_ms: u64, to_ms: u64, parts: u64) -> Vec<Job> {
+        let mut moments: Vec<u64> =
+            (0..parts).map(|part| from_ms + (to_ms - from_ms) * part / parts).collect();
+        moments.dedup();
+        moments.retain(|&at_ms| self.report.points.iter().all(|point| point.at_ms != at_ms));
+        self.asked += moments.len();
+        let tries = self.report.tries;
+        moments
+            .into_iter()
+            .map(|at_ms| Job::Weigh { run: self.run.clone(), at: Span::from_millis(at_ms), tries })
+            .collect()
+    }
+}
+
+impl Study for Odds {
+    fn round(&mut self) -> Vec<Job> {
+        self.rounds += 1;
+        let OddsReport { happened_at_ms, no_return_ms, .. } = self.report;
+        let unsure = self.report.points.iter().rfind(|point| point.share_repaired < SURE);
+        match (self.rounds, unsure) {
+            (1, _) => vec![Job::Outline(self.run.clone())],
+            (2, _) => self.weigh(0, happened_at_ms, MOMENTS),
+            (3, Some(last)) => self.weigh(last.at_ms, no_return_ms.unwrap_or(happened_at_ms), FINE),
+            _ => Vec::new(),
+        }
+    }
+
+    fn take(&mut self, outcome: Outcome) {
+        let report = &mut self.report;
+        match outcome {
+            Outcome::Outlined { what, after } => {
+                (report.what, report.happened_at_ms) = (what, after.millis())
+            }
+            Outcome::Weighed(point) => {
+                report
+                    .points
+                    .insert(report.points.partition_point(|it| it.at_ms < point.at_ms), point);
+                let sure = report.points.iter().rev().take_while(|it| it.share_repaired >= SURE);
+                report.no_return_ms = sure.last().map(|point| point.at_ms);
+            }
+            _ => {}
+        }
+    }
+
+    fn progress(&self) -> String {
+        match self.asked {
+            0 => "playing the run".to_owned(),
+            asked => format!("{} of {asked} moments", self.report.points.len()),
+        }
+    }
+}
+
+impl OddsReport {
+    /// When it was too late, in a sentence.
+    pub fn verdict(&self) -> String {
+        match self.no_return_ms {
+            Some(0) => "Even at the first moment, no repair would have prevented it.".to_owned(),
+            Some(at_ms) => format!(
+                "The point of no return: from {:.2} s on, a repair comes too late.",
+                at_ms as f64 / 1_000.0
+            ),
+            None => "At each moment that was tried, a repair could still prevent it.".to_owned(),
+        }
+    }
+
+    /// How likely it was from the beginning, in a sentence.
+    pub fn likelihood(&self) -> Option<String> {
+        let share = self.points.first()?.share;
+        let [from, to] = self.interval(share).map(|share| share * 100.0);
+        let (count, tries) = (share * self.tries as f64, self.tries);
+        Some(format!(
+            "With the same steps, it happens in {count:.0} of {tries} runs (95 % interval: \
+             {from:.0} to {to:.0} %)."
+        ))
+    }
+
+    /// Where the true share is, with a probability of 95 percent (Wilson 1927).
+    pub fn interval(&self, share: f64) -> [f64; 2] {
+        let weight = 1.96 * 1.96 / self.tries as f64;
+        let half = (weight * share * (1.0 - share) + weight * weight / 4.0).sqrt();
+        [-half, half].map(|off| ((share + weight / 2.0 + off) / (1.0 + weight)).clamp(0.0, 1.0))
+    }
+
+    /// A line for each moment, for a spreadsheet.
+    pub fn csv(&self) -> String {
+        let line = |it: &Point| {
+            format!("{},{},{},{}\n", it.at_ms, self.tries, it.share, it.share_repaired)
+        };
+        "at_ms,tries,share,share_repaired\n".to_owned()
+            + &self.points.iter().map(line).collect::<String>()
+    }
+}
+
+impl Point {
+    pub(super) fn of(course: &Course, at: Span, tries: u64) -> Point {
+        let fork = &course.forks(&[course.begins() + at])[0];
+        let share = |then| {
+            (1..=tries).filter(|&fate| course.happens(fork, then, fate)).count() as f64
+                / tries as f64
+        };
+        Point {
+            at_ms: at.millis(),
+            share: share(Then::AsBefore),
+            share_repaired: share(Then::Repaired),
+        }
+    }
+}
+
+pub(super) fn course(run: &Run) -> Result<Course, String> {
+    const NOTHING: &str = "nothing goes wrong in this run that hashslot names, such as a lost \
+                           write of `$ workload`: let hashslot find such a run first";
+    let session = run.of_steps()?;
+    Course::new(World::formed(session.setup().clone()), session.trace())
+        .ok_or_else(|| NOTHING.to_owned())
+}

@@ -1,0 +1,64 @@
+//! A run that somebody has played, as the text from which a study plays it again.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::lab::{Answer, Ask, Lab, Request};
+use crate::world::session::{Budget, Entry, Loader, Progress};
+use crate::world::{Level, Session};
+
+/// The text of a saved run; clones share it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Run(Arc<str>);
+
+impl Run {
+    /// From what [`Session::save`] has written.
+    pub fn new(text: &str) -> Run {
+        Run(text.into())
+    }
+
+    /// The run with all its messages. Of a long run, the trace has only the end.
+    pub(super) fn with_messages(&self) -> Result<Session, String> {
+        self.play(Level::Full)
+    }
+
+    /// The run without its messages.
+    pub(super) fn with_facts(&self) -> Result<Session, String> {
+        self.play(Level::Facts)
+    }
+
+    /// The same, for a study that needs all steps of the run, and nothing else to repeat it.
+    pub(super) fn of_steps(&self) -> Result<Session, String> {
+        let session = self.with_facts()?;
+        if session.branch().script().iter().any(|entry| matches!(entry, Entry::Outside(..))) {
+            return Err("real clients took part in this run, and hashslot cannot act for them: \
+                        use a run with `$ workload`"
+                .to_owned());
+        }
+        if session.trace().start() > 0 {
+            return Err("this run has too many events: use a shorter one".to_owned());
+        }
+        Ok(session)
+    }
+
+    fn play(&self, level: Level) -> Result<Session, String> {
+        let loader = Loader::new(&self.0, level, Budget::default(), Session::node_time_max);
+        let mut loader = loader.map_err(|error| error.to_string())?;
+        while let Progress::Left(_) = loader.play_some().map_err(|error| error.to_string())? {}
+        Ok(loader.into_session())
+    }
+}
+
+/// What stands behind the `#` of a link that opens a lesson or a saved run; else why it is none.
+pub fn link_to(file: &str, source: &str) -> Result<String, String> {
+    let mut lab = Lab::new();
+    let mut answer = |ask| lab.handle(Request { id: 0, ask }).pop().map(|response| response.answer);
+    let opened = answer(Ask::OpenText { file: file.to_owned(), source: source.to_owned() });
+    match (opened, answer(Ask::Link)) {
+        (_, Some(Answer::Link { text })) => Ok(text),
+        (Some(Answer::Refused { hint }), _)
+        | (Some(Answer::Opened { .. }), Some(Answer::Refused { hint })) => Err(hint),
+        _ => Err("this lesson does not open: look at it with `hashslot serve`".to_owned()),
+    }
+}

@@ -1,0 +1,164 @@
+//! The sweep: the same failure in many clusters, for each value of one setting.
+//!
+//! One run says what can happen, and many say what to expect. All values get the same seeds, and
+//! take turns. So a sweep that is stopped early still compares like with like.
+
+mod figures;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Job, Outcome, Study, Terrain};
+use crate::explore::{Cost, measure};
+use crate::words::Span;
+use crate::world::Setup;
+use crate::world::step::{Line, Step};
+
+pub use figures::{Figures, QUANTITIES, Quantity, Spread, histogram};
+
+const RUNS_AT_ONCE: u64 = 128;
+
+/// What happens in each run.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Experiment {
+    pub terrain: Terrain,
+    /// What differs: a setting of redis.conf, `masters`, `replicas` or `latency`.
+    pub setting: String,
+    pub steps: Vec<String>,
+    /// How many commands clients send.
+    pub rate_per_second: u32,
+    /// How long each cluster is watched, from the first step on.
+    pub watch: Span,
+}
+
+/// The runs of one value, by seed from 1.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Series {
+    pub value: String,
+    pub costs: Vec<Cost>,
+}
+
+/// A sweep, and what it has measured so far.
+pub struct Sweep {
+    experiment: Experiment,
+    series: Vec<Series>,
+    done: u64,
+    all: u64,
+}
+
+impl Sweep {
+    /// With so many seeds for each value. The error says which value or step is wrong.
+    pub fn new(experiment: Experiment, values: &[String], seeds: u64) -> Result<Sweep, String> {
+        if values.is_empty() || !(1..=100_000).contains(&seeds) {
+            return Err("name at least one value, and choose 1 to 100000 runs".to_owned());
+        }
+        experiment.steps()?;
+        let series = values.iter().map(|value| {
+            experiment.setup(value, 1).map(|_| Series { value: value.clone(), costs: Vec::new() })
+        });
+        let series = series.collect::<Result<_, _>>()?;
+        Ok(Sweep { experiment, series, done: 0, all: seeds * values.len() as u64 })
+    }
+
+    pub fn setting(&self) -> &str {
+        &self.experiment.setting
+    }
+
+    pub fn series(&self) -> &[Series] {
+        &self.series
+    }
+
+    /// A line for each run, for a spreadsheet.
+    pub fn csv(&self) -> String {
+        let mut text =
+            "value,seed,failover_ms,unserved_ms,writes_lost,errors,redirects,bus_messages\n"
+                .to_owned();
+        for Series { value, costs } in &self.series {
+            // A spreadsheet would take such a text for a formula.
+            let is_formula =
+                value.starts_with(['=', '+', '-', '@']) && value.parse::<i64>().is_err();
+            let value =
+                format!("{}{}", if is_formula { "'" } else { "" }, value.replace('"', "\"\""));
+            for (seed, cost) in (1..).zip(costs) {
+                let failover =
+                    cost.failover.map_or(String::new(), |span| span.millis().to_string());
+                let Cost { unserved, writes_lost, errors, redirects, bus_messages, .. } = cost;
+                text += &format!("\"{value}\",{seed},{failover},{},", unserved.millis());
+                text += &format!("{writes_lost},{errors},{redirects},{bus_messages}\n");
+            }
+        }
+        text
+    }
+
+    /// The series and the seed of the run with this number.
+    fn place(&self, number: u64) -> (usize, u64) {
+        let count = self.series.len() as u64;
+        ((number % count) as usize, 1 + number / count)
+    }
+}
+
+impl Study for Sweep {
+    fn round(&mut self) -> Vec<Job> {
+        let job = |number| {
+            let (series, seed) = self.place(number);
+            Job::Measure {
+                experiment: self.experiment.clone(),
+                value: self.series[series].value.clone(),
+                seed,
+            }
+        };
+        (self.done..self.all.min(self.done + RUNS_AT_ONCE)).map(job).collect()
+    }
+
+    fn take(&mut self, outcome: Outcome) {
+        let Outcome::Measured(cost) = outcome else { return };
+        let (series, _) = self.place(self.done);
+        self.series[series].costs.push(cost);
+        self.done += 1;
+    }
+
+    fn progress(&self) -> String {
+        format!("{} of {} runs", self.done, self.all)
+    }
+}
+
+impl Series {
+    /// The least and the greatest that a quantity is in all of these.
+    pub fn range(all: &[Series], quantity: &Quantity) -> Option<(f64, f64)> {
+        let values = || all.iter().flat_map(|series| quantity.of(&series.costs));
+        values().reduce(f64::min).zip(values().reduce(f64::max))
+    }
+}
+
+impl Experiment {
+    pub(super) fn measure(&self, value: &str, seed: u64) -> Result<Cost, String> {
+        measure(&self.setup(value, seed)?, self.rate_per_second, &self.steps()?, self.watch)
+            .map_err(|why| format!("with {} {value}: {why}", self.setting))
+    }
+
+    fn setup(&self, value: &str, seed: u64) -> Result<Setup, String> {
+        let wrong = |wanted: &str| format!("{} takes {wanted}, and not `{value}`", self.setting);
+        let number = || value.parse().map_err(|_| wrong("a number"));
+        let mut setup = self.terrain.setup(seed)?;
+        match self.setting.to_ascii_lowercase().as_str() {
+            "masters" => return Terrain { masters: number()?, ..self.terrain }.setup(seed),
+            "replicas" => return Terrain { replicas: number()?, ..self.terrain }.setup(seed),
+            "latency" => {
+                setup.delay.latency = value.parse().map_err(|_| wrong("a time like 5ms"))?
+            }
+            name => setup.config.set(name, value)?,
+        }
+        match setup.config.cluster_enabled.is_on() {
+            true => Ok(setup),
+            false => Err("a sweep needs a cluster: choose another setting".to_owned()),
+        }
+    }
+
+    fn steps(&self) -> Result<Vec<Step>, String> {
+        let step = |text: &String| match Line::parse(text) {
+            Ok(Line::Step(step)) => Ok(step),
+            Ok(Line::Ask(_)) => Err(format!("`{text}` only shows something")),
+            Err(error) => Err(format!("`{text}` is not a step: {error}")),
+        };
+        self.steps.iter().map(step).collect()
+    }
+}

@@ -1,0 +1,143 @@
+//! Each study, on runs whose story is known.
+
+use super::diagram::{Diagram, Order, Sieve, Topic};
+use super::export::Format;
+use super::*;
+use crate::lab::Player;
+use crate::lesson::Lesson;
+use crate::view::Moment;
+use crate::words::Span;
+use crate::world::Session;
+use crate::world::step::Step;
+
+const FAILOVER: [&str; 4] = ["> SET user:1 <b>", "$ run 1s", "$ kill 7001", "$ run 8s"];
+
+fn session(lines: &[&str]) -> Session {
+    let mut session = Session::new(Terrain::default().setup(34).unwrap());
+    lines.iter().for_each(|line| session.apply(&Step::parse(line).unwrap()));
+    session
+}
+
+fn run(lines: &[&str]) -> Run {
+    Run::new(&session(lines).save().unwrap())
+}
+
+fn complete<S: Study>(mut study: S) -> Result<S, String> {
+    loop {
+        let jobs = study.round();
+        if jobs.is_empty() {
+            return Ok(study);
+        }
+        for job in jobs {
+            study.take(job.work()?);
+        }
+    }
+}
+
+#[test]
+fn before_and_after_are_the_same_order_seen_from_both_ends() {
+    let diagram = Diagram::of(&session(&FAILOVER));
+    let places: Vec<usize> = (0..diagram.rows().len()).step_by(13).collect();
+    let orders: Vec<Vec<Order>> = places.iter().map(|&place| diagram.orders(place)).collect();
+    for (&one, of_one) in places.iter().zip(&orders) {
+        for (&other, of_other) in places.iter().zip(&orders) {
+            assert_eq!(of_one[other] == Order::Before, of_other[one] == Order::After);
+        }
+    }
+}
+
+#[test]
+fn two_votes_are_concurrent_and_follow_the_request() {
+    let diagram = Diagram::of(&session(&FAILOVER));
+    let place = |words| {
+        diagram.rows().iter().position(|row| diagram.sentence(row).contains(words)).unwrap()
+    };
+    let orders = diagram.orders(place("7000 sends AUTH-ACK"));
+    assert_eq!(orders[place("AUTH-REQ to 7000")], Order::Before);
+    assert_eq!(orders[place("7001 is killed")], Order::Before);
+    assert_eq!(orders[place("7002 sends AUTH-ACK")], Order::Concurrent);
+    assert_eq!(orders[place("AUTH-ACK from 7000")], Order::After);
+    let sieve = Sieve { topics: vec![Topic::News], lane: Some(1), words: " auth-ack".to_owned() };
+    let ends = [place("7000 sends AUTH-ACK"), place("AUTH-ACK from 7000")];
+    assert_eq!(sieve.rows(&diagram), ends.map(|place| place as u32));
+}
+
+#[test]
+fn only_the_changed_setting_makes_two_runs_differ() {
+    let won_at = |value: &str| {
+        let change = Change {
+            setting: "cluster-node-timeout".to_owned(),
+            value: value.to_owned(),
+            at: Span::ZERO,
+        };
+        let sides = Comparison::of(&run(&FAILOVER), &change)?.sides;
+        let won = |side: Side| side.story.into_iter().find(|told| told.moment == Some(Moment::Won));
+        Ok::<_, String>(sides.map(|side| won(side).unwrap().elapsed))
+    };
+    let [was, same] = won_at("2000").unwrap();
+    assert_eq!(was, same);
+    assert!(won_at("15000").unwrap()[1] > was + Span::from_secs(10));
+    assert!(won_at("soon").is_err());
+}
+
+#[test]
+fn a_run_that_forked_in_a_wait_becomes_a_lesson_with_the_same_end() {
+    let mut session = session(&FAILOVER);
+    session.seek(session.world().origin() + Span::from_secs(2));
+    session.apply(&Step::parse("7000> GET user:1").unwrap());
+    session.run_for(Span::from_secs(3));
+    let text = Format::Lesson.write(&Run::new(&session.save().unwrap())).unwrap();
+    assert!(text.contains("7000> GET user:1\n(error) MOVED 10778 127.0.0.1:7001\n"), "{text}");
+    let player = Player::test(Lesson::parse("a.md", &text).unwrap().into());
+    assert!(player.findings().is_empty());
+    assert_eq!(player.session().ends_at(), session.ends_at());
+}
+
+#[test]
+fn the_run_of_each_lesson_can_be_written_as_a_lesson() {
+    for shelved in crate::lab::SHELF {
+        let lesson = Lesson::parse(shelved.file, shelved.source).unwrap();
+        let mut session = Session::new(crate::lab::setup_of(&lesson.front));
+        session.run_for(Span::from_secs(1));
+        let written = Format::Lesson.write(&Run::new(&session.save().unwrap()));
+        assert!(written.is_ok(), "{}: {written:?}", shelved.id);
+    }
+}
+
+#[test]
+fn what_a_person_typed_stays_text() {
+    let write = |format: Format| format.write(&run(&FAILOVER)).unwrap();
+    let expected = "127.0.0.1:7000> SET user:1 <b>\n\
+                    -> Redirected to slot [10778] located at 127.0.0.1:7001\nOK\n# 1.0";
+    assert!(write(Format::Transcript).starts_with(expected), "{}", write(Format::Transcript));
+    assert!(write(Format::Mermaid).contains("SET user:1 #60;b#62;"));
+}
+
+#[test]
+fn the_point_of_no_return_lies_between_the_timeout_and_the_loss() {
+    let run = run(&[
+        "$ workload 20/s keys 50",
+        "$ partition 7001 | 7000 7002 7003 7004 7005",
+        "$ run 8s",
+    ]);
+    let odds = complete(Odds::new(run, 10)).unwrap();
+    let report = odds.report();
+    assert!((2_000..report.happened_at_ms).contains(&report.no_return_ms.unwrap()), "{report:?}");
+    assert_eq!(report.interval(0.5).map(|share| (share * 1e3).round()), [237.0, 763.0]);
+}
+
+#[test]
+fn a_sweep_says_that_its_step_does_nothing() {
+    let experiment = Experiment {
+        terrain: Terrain::default(),
+        setting: "replicas".to_owned(),
+        steps: vec!["$ kill 7004".to_owned()],
+        rate_per_second: 10,
+        watch: Span::from_secs(1),
+    };
+    let sweep = |value: &str| complete(Sweep::new(experiment.clone(), &[value.to_owned()], 2)?);
+    assert_eq!(sweep("1").unwrap().csv().lines().count(), 3);
+    assert!(
+        sweep("0").is_err_and(|why| why.starts_with("with replicas 0: ") && why.contains("7004"))
+    );
+}

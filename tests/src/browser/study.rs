@@ -1,0 +1,37 @@
+//! Runs to be studied, and the way to the sheet Study.
+
+use super::{Browser, FileServer, Page, Screen, Theme, Twin};
+
+/// Thirty seconds, at the end of which writes are lost.
+pub const LOSING_RUN: &str = "$ workload 20/s keys 50
+> SET hello world
+OK
+$ run 25s
+$ partition 7001 | 7000 7002 7003 7004 7005
+$ run 5s";
+
+/// More than 100,000 events.
+pub const LONG_RUN: &str = "$ workload 500/s\n$ run 40s";
+
+/// A lesson of these steps.
+pub fn lesson_of(steps: &str) -> String {
+    format!(
+        "---\nformat: 1\nredis: \"7.0\"\ntitle: A run\nabout: Steps.\nminutes: 1\n\
+         misconception: None.\ncluster: {{ masters: 3, replicas: 1, node-timeout: 2s, seed: 34 }}\n\
+         ---\n\n```lab\n{steps}\n```\n"
+    )
+}
+
+/// A page on which these steps were played, with a tab of the sheet open.
+pub async fn open_study(browser: &Browser, server: &FileServer, steps: &str, tab: &str) -> Page {
+    let mut twin = Twin::of_text(&lesson_of(steps));
+    let end = twin.play().present;
+    twin.seek(end);
+    let address = format!("{}#{}", server.url, twin.link());
+    let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
+    page.find("#the-end").await;
+    page.click("#study").await;
+    page.find(".study[open] #diagram .event").await;
+    page.click(&format!("#to-{tab}")).await;
+    page
+}

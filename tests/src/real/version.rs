@@ -1,0 +1,74 @@
+//! The servers that are compared with, and the commands that each of them has.
+
+use std::path::PathBuf;
+
+use bytes::Bytes;
+use hashslot_core::data::{self, Args, Context, Keyspace, Outcome, Reply, Row};
+use hashslot_core::node::{Profile, Version};
+
+use crate::binary::root;
+
+/// Where the server of a version is; `.ci/newer` brings all but the oldest.
+pub fn program(version: Version) -> PathBuf {
+    match version {
+        Version::Redis7 => PathBuf::from("redis-server"),
+        other => root().join(".tools/servers").join(other.name()).join("server"),
+    }
+}
+
+/// The commands about keys, as this version has them.
+pub fn rows(version: Version) -> impl Iterator<Item = &'static Row> {
+    let additions = Profile::of(version).additions;
+    let is_changed = move |row: &&Row| additions.rows().any(|other| other.name == row.name);
+    additions.rows().chain(data::rows().filter(move |row| !is_changed(row)))
+}
+
+/// Runs a call as this version does.
+pub fn run(
+    version: Version,
+    keyspace: &mut Keyspace,
+    context: &mut Context,
+    call: &[Bytes],
+) -> Outcome {
+    match Profile::of(version).additions.row(call) {
+        None => data::execute(keyspace, context, call),
+        Some(row) => match row.check_arity(call) {
+            Some(error) => error.into(),
+            None => row.execute(keyspace, context, &Args::from(call)),
+        },
+    }
+}
+
+/// Whether a call asks for something in which the newer versions are not followed, as FIDELITY
+/// says: numbers in spellings that only some of them accept, the greatest or least number as a
+/// place or as a time to live, and LIMIT in sorted sets with a negative offset.
+pub fn is_listed(version: Version, call: &[Bytes]) -> bool {
+    let name = call[0].to_ascii_lowercase();
+    let is_odd = |word: &Bytes| {
+        let is_blank = |byte: Option<&u8>| byte.is_none_or(u8::is_ascii_whitespace);
+        is_blank(word.first()) || is_blank(word.last()) || word[..].starts_with(b"0x")
+    };
+    let is_greatest =
+        |word: &Bytes| [i64::MAX, i64::MIN].iter().any(|end| *word == end.to_string());
+    let has_negative_offset = call
+        .windows(2)
+        .any(|pair| pair[0].eq_ignore_ascii_case(b"limit") && pair[1].first() == Some(&b'-'));
+    version != Version::default()
+        && match &name[..] {
+            b"lset" | b"restore" | b"restore-asking" => call[1..].iter().any(is_greatest),
+            // In which form a value is kept depends on all that has happened to it.
+            b"object" => {
+                call[1..].first().is_some_and(|word| word.eq_ignore_ascii_case(b"encoding"))
+            }
+            _ => name.contains(&b'z') && (has_negative_offset || call[1..].iter().any(is_odd)),
+        }
+}
+
+/// Whether two errors begin with the same word: of the newer versions, no more is followed.
+pub fn same_code(one: &Reply, other: &Reply) -> bool {
+    let code = |reply: &Reply| match reply {
+        Reply::Error(text) => text.split(' ').next().map(str::to_owned),
+        _ => None,
+    };
+    code(one).is_some() && code(one) == code(other)
+}

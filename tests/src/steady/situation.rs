@@ -1,0 +1,192 @@
+//! What happens to a cluster that is in use.
+
+use std::io::{self, BufRead, BufReader};
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+use std::thread::sleep;
+use std::time::Duration;
+
+use serde::Deserialize;
+
+/// Something that happens, in steps.
+pub struct Situation {
+    pub title: &'static str,
+    steps: &'static [Step],
+}
+
+enum Step {
+    /// A line of `hashslot ctl do`. The first node is 7000.
+    Do(&'static str),
+    Wait(Duration),
+    /// Until ROLE of a node has this word in it.
+    Until(&'static str, &'static str),
+    /// `redis-cli --cluster reshard` moves so many slots from one node to another.
+    Move(u32, &'static str, &'static str),
+}
+
+use Step::{Do, Move, Until, Wait};
+
+const fn seconds(count: u64) -> Step {
+    Wait(Duration::from_secs(count))
+}
+
+pub const SITUATIONS: [Situation; 10] = [
+    Situation { title: "A master dies. Its replica takes over.", steps: &[Do("$ kill 7001")] },
+    Situation {
+        title: "A master hangs: it accepts connections, but does not answer.",
+        steps: &[Do("$ pause 7001")],
+    },
+    Situation {
+        title: "A master is restarted before its replica takes over.",
+        steps: &[Do("$ kill 7001"), seconds(1), Do("$ restart 7001")],
+    },
+    Situation {
+        title: "A replica takes over on request (CLUSTER FAILOVER).",
+        steps: &[Do("7004> CLUSTER FAILOVER")],
+    },
+    Situation { title: "The node that the client was given dies.", steps: &[Do("$ kill 7000")] },
+    Situation {
+        title: "1,000 slots move to another master.",
+        steps: &[Move(1_000, "7000", "7001")],
+    },
+    Situation {
+        title: "A new master joins and gets 1,000 slots.",
+        steps: &[
+            Do("$ add node 7006"),
+            Do("7006> CLUSTER MEET 127.0.0.1 7000"),
+            seconds(3),
+            Move(1_000, "7000", "7006"),
+        ],
+    },
+    Situation {
+        title: "New nodes take the place of a master and its replica.",
+        steps: &[
+            Do("$ add node 7006"),
+            Do("7006> CLUSTER MEET 127.0.0.1 7000"),
+            seconds(3),
+            Do("7006> CLUSTER REPLICATE <id 7001>"),
+            Until("7006", "connected"),
+            seconds(1),
+            Do("7006> CLUSTER FAILOVER"),
+            Until("7006", "master"),
+            seconds(1),
+            Do("$ kill 7001"),
+            Do("$ kill 7004"),
+        ],
+    },
+    Situation {
+        title: "Clients cannot reach a master for 5 seconds.",
+        steps: &[Do("$ cut outside <-> 7001"), seconds(5), Do("$ heal")],
+    },
+    Situation {
+        title: "A master is cut off from the other nodes for 5 seconds.",
+        steps: &[Do("$ partition 7001 | 7000 7002 7003 7004 7005"), seconds(5), Do("$ heal")],
+    },
+];
+
+impl Situation {
+    pub fn happen(&self, cluster: &Cluster) -> io::Result<()> {
+        for step in self.steps {
+            match step {
+                Do(line) => cluster.say(line)?,
+                Wait(span) => sleep(*span),
+                Until(port, word) => cluster.wait_for_role(port, word)?,
+                Move(slots, from, to) => cluster.move_slots(*slots, from, to)?,
+            }
+        }
+        Ok(())
+    }
+}
+
+/// A served cluster of three masters with a replica each.
+pub struct Cluster {
+    child: Child,
+    program: std::path::PathBuf,
+    url: String,
+    pub first_port: u16,
+}
+
+#[derive(Deserialize)]
+struct Ready {
+    url: String,
+    nodes: Vec<Node>,
+}
+
+#[derive(Deserialize)]
+struct Node {
+    port: u16,
+}
+
+impl Cluster {
+    pub fn start(program: &Path) -> io::Result<Cluster> {
+        let mut child = Command::new(program)
+            .args(["serve", "--redis", "--ready-json", "--no-page", "--port", "0"])
+            .args(["--speed", "1", "--node-timeout", "2s"])
+            .stdout(Stdio::piped())
+            .spawn()?;
+        let mut line = String::new();
+        BufReader::new(child.stdout.take().expect("its output is piped")).read_line(&mut line)?;
+        let ready: Ready = serde_json::from_str(&line)?;
+        let first_port = ready.nodes.first().map_or(0, |node| node.port);
+        Ok(Cluster { child, program: program.to_owned(), url: ready.url, first_port })
+    }
+
+    /// A text with the real ports in place of those of a lesson.
+    fn named(&self, text: &str) -> String {
+        (0..7).fold(text.to_owned(), |text, index| {
+            text.replace(&(7000 + index).to_string(), &(self.first_port + index).to_string())
+        })
+    }
+
+    fn say(&self, line: &str) -> io::Result<()> {
+        let line = self.named(line);
+        let output =
+            Command::new(&self.program).args(["ctl", "do", &line, "--at", &self.url]).output()?;
+        let said = String::from_utf8_lossy(&output.stdout);
+        let wrong = String::from_utf8_lossy(&output.stderr);
+        match output.status.success() && !said.contains("ERR") {
+            true => Ok(()),
+            false => Err(io::Error::other(format!("{line}: {said}{wrong}"))),
+        }
+    }
+
+    fn id(&self, port: &str) -> io::Result<String> {
+        let output = Command::new("redis-cli").args(["-p", port, "CLUSTER", "MYID"]).output()?;
+        Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned())
+    }
+
+    fn wait_for_role(&self, port: &str, word: &str) -> io::Result<()> {
+        const POLL: Duration = Duration::from_millis(100);
+        const TRIES: u32 = 300;
+        let port = self.named(port);
+        for _ in 0..TRIES {
+            let output = Command::new("redis-cli").args(["-p", &port, "ROLE"]).output()?;
+            if String::from_utf8_lossy(&output.stdout).lines().any(|line| line == word) {
+                return Ok(());
+            }
+            sleep(POLL);
+        }
+        Err(io::Error::other(format!("{port} is never {word}")))
+    }
+
+    fn move_slots(&self, slots: u32, from: &str, to: &str) -> io::Result<()> {
+        let (from, to) = (self.named(from), self.named(to));
+        let output = Command::new("redis-cli")
+            .args(["--cluster", "reshard", &format!("127.0.0.1:{from}"), "--cluster-yes"])
+            .args(["--cluster-from", &self.id(&from)?, "--cluster-to", &self.id(&to)?])
+            .args(["--cluster-slots", &slots.to_string()])
+            .output()?;
+        match output.status.success() {
+            true => Ok(()),
+            false => Err(io::Error::other(String::from_utf8_lossy(&output.stdout).into_owned())),
+        }
+    }
+}
+
+impl Drop for Cluster {
+    fn drop(&mut self) {
+        // It may have ended itself.
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}

@@ -1,0 +1,66 @@
+//! What the clients did, as a table of a page.
+
+use std::fs;
+use std::io;
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use super::client::Call;
+
+/// The table of the page is between these lines.
+const BEGIN: &str = "<!-- table -->";
+const END: &str = "<!-- end of the table -->";
+/// A call that takes longer was held up.
+const SLOW: Duration = Duration::from_millis(500);
+/// Who fails so shortly before the end has not recovered.
+const LAST: Duration = Duration::from_secs(2);
+
+/// A situation, and what each client did in it.
+pub struct Row {
+    title: &'static str,
+    cells: Vec<String>,
+}
+
+impl Row {
+    pub fn new(title: &'static str, begun: Instant, calls: &[Vec<Call>]) -> Row {
+        let end = Instant::now();
+        Row { title, cells: calls.iter().map(|calls| cell(begun, end, calls)).collect() }
+    }
+}
+
+fn cell(begun: Instant, end: Instant, calls: &[Call]) -> String {
+    let since = || calls.iter().filter(|call| call.ended >= begun);
+    let last = calls.iter().map(|call| call.ended).max();
+    if last.is_none_or(|last| end.duration_since(last) > LAST) {
+        return "hangs".to_owned();
+    }
+    let errors = since().filter(|call| call.error.is_some()).count();
+    let troubled = since().filter(|call| call.error.is_some() || call.took > SLOW);
+    let Some(last) = troubled.map(|call| call.ended).max() else {
+        return "no effect".to_owned();
+    };
+    let time = match end.duration_since(last) < LAST {
+        true => "does not recover".to_owned(),
+        false => format!("{:.1} s", last.duration_since(begun).as_secs_f64()),
+    };
+    match errors {
+        0 => format!("{time}, no error"),
+        1 => format!("{time}, 1 error"),
+        _ => format!("{time}, {errors} errors"),
+    }
+}
+
+/// Writes the table in the place of the old one.
+pub fn save(page: &Path, names: &[&str], rows: &[Row]) -> io::Result<()> {
+    let text = fs::read_to_string(page)?;
+    let parts = text.split_once(BEGIN).zip(text.split_once(END));
+    let ((before, _), (_, after)) =
+        parts.ok_or_else(|| io::Error::other(format!("{} has no table", page.display())))?;
+    let line = |title: &str, cells: &[&str]| format!("| {title} | {} |\n", cells.join(" | "));
+    let mut table = line("what happens", names);
+    table += &format!("|{}\n", "---|".repeat(names.len() + 1));
+    for row in rows {
+        table += &line(row.title, &row.cells.iter().map(String::as_str).collect::<Vec<_>>());
+    }
+    fs::write(page, format!("{before}{BEGIN}\n\n{table}\n{END}{after}"))
+}

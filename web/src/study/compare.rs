@@ -1,0 +1,98 @@
+//! The tab "What if?": this run, beside the same run with another setting.
+
+use hashslot_core::study::{Change, Comparison, Job, Once, Outcome, Side};
+use hashslot_core::view::Told;
+use hashslot_core::words::Span;
+use yew::prelude::*;
+
+use super::form::{Filled, SETTINGS, choice, field, form, suggesting};
+use super::sheet::OfRun;
+use super::work::use_work;
+use crate::components::spoken;
+
+#[component]
+pub fn Compare(props: &OfRun) -> Html {
+    let work = use_work::<Once, _>(props.run.clone());
+    let fields = [
+        suggesting("Setting", SETTINGS[0], &SETTINGS),
+        field("Value", "1000"),
+        choice("From", [("", "the beginning"), ("now", "the moment on the stage")]),
+    ];
+    let (run, elapsed) = (props.run.clone(), props.elapsed);
+    let read = move |filled: &Filled| {
+        let at = if filled.text("From").is_empty() { Span::ZERO } else { elapsed };
+        let change = Change { setting: filled.text("Setting"), value: filled.text("Value"), at };
+        Ok(Once::new(Job::Compare(run.clone(), change)))
+    };
+    let result = match work.study().as_deref().and_then(Once::outcome) {
+        Some(Outcome::Compared(comparison)) => table(comparison),
+        _ => work.status(),
+    };
+    html! {
+        <>
+            <p>
+                { "Change one setting of all nodes. Both runs get the same steps at the same \
+                   times, and then 30 more seconds. Timeouts are in milliseconds." }
+            </p>
+            { form(&work, fields, "Compare", read) }
+            { result }
+        </>
+    }
+}
+
+fn table(Comparison { change, sides: [was, changed] }: &Comparison) -> Html {
+    let head = |title: String, side: &Side| {
+        html! {
+            <th scope="col">
+                { title }{ " " }<a href={format!("#{}", side.fragment)}>{ "Open" }</a>
+                if side.untold > 0 { { format!(" for {} later events", side.untold) } }
+            </th>
+        }
+    };
+    let rows = side_by_side(&was.story, &changed.story);
+    if rows.is_empty() {
+        return html! { <p>{ "Nothing happens in either run. Kill a node first." }</p> };
+    }
+    let row = |(elapsed, texts): Pair<'_>| {
+        html! {
+            <tr class={classes!((texts[0] == texts[1]).then_some("dim"))}>
+                <td>{ spoken(elapsed) }</td>
+                { for texts.map(|text| html! { <td>{ text }</td> }) }
+            </tr>
+        }
+    };
+    html! {
+        <table class="sides">
+            <thead>
+                <tr>
+                    <th scope="col">{ "Time" }</th>
+                    { head("As it was".to_owned(), was) }
+                    { head(format!("With {} {}", change.setting, change.value), changed) }
+                </tr>
+            </thead>
+            <tbody>{ for rows.into_iter().map(row) }</tbody>
+        </table>
+    }
+}
+
+/// A time, and what happens then on each side.
+type Pair<'a> = (Span, [&'a str; 2]);
+
+/// Both stories in the order of time. What is the same in both shares a row.
+fn side_by_side<'a>(left: &'a [Told], right: &'a [Told]) -> Vec<Pair<'a>> {
+    /// Messages take a little more or less time by chance.
+    const SAME_MS: u64 = 10;
+    let mut rows: Vec<Pair<'a>> =
+        left.iter().map(|told| (told.elapsed, [&told.text, ""])).collect();
+    for told in right {
+        let is_same = |row: &&mut Pair<'a>| {
+            row.1 == [&told.text, ""] && row.0.millis().abs_diff(told.elapsed.millis()) < SAME_MS
+        };
+        match rows.iter_mut().find(is_same) {
+            Some(row) => row.1[1] = &told.text,
+            None => rows.push((told.elapsed, ["", &told.text])),
+        }
+    }
+    rows.sort_by_key(|row| row.0);
+    rows
+}

@@ -1,0 +1,150 @@
+//! The rows that pass the filters, a line each, and the drawing of some of these lines.
+
+use std::sync::Arc;
+
+use hashslot_core::study::diagram::{Diagram, Order, Row, Sieve, Topic};
+use hashslot_core::words::Span;
+use yew::prelude::*;
+
+/// Heights in pixels: of the names of the lanes, and of a line.
+pub const HEAD: usize = 28;
+pub const ROW: usize = 24;
+/// Widths: of the times, and of the sentences.
+const TIMES: usize = 78;
+const WORDS: usize = 640;
+
+pub struct Chart {
+    diagram: Arc<Diagram>,
+    /// The place in the diagram of the row on each line.
+    places: Vec<u32>,
+    /// The lanes in which there is something, in order.
+    lanes: Vec<u16>,
+    lane_width: usize,
+}
+
+impl Chart {
+    pub fn new(diagram: Arc<Diagram>, sieve: &Sieve, lane_width: usize) -> Chart {
+        let places = sieve.rows(&diagram);
+        let mut is_used = vec![false; diagram.lanes().len()];
+        for &place in &places {
+            is_used[usize::from(diagram.rows()[place as usize].lane)] = true;
+        }
+        let lanes =
+            (0..).zip(is_used).filter_map(|(lane, is_used)| is_used.then_some(lane)).collect();
+        Chart { diagram, places, lanes, lane_width }
+    }
+
+    pub fn diagram(&self) -> &Diagram {
+        &self.diagram
+    }
+
+    /// How many lines there are.
+    pub fn len(&self) -> usize {
+        self.places.len()
+    }
+
+    pub fn place(&self, line: usize) -> Option<u32> {
+        self.places.get(line).copied()
+    }
+
+    /// The line of a row, or of the next one that is shown.
+    pub fn line_of(&self, place: u32) -> usize {
+        self.places.partition_point(|&other| other < place)
+    }
+
+    /// The first line from a time on.
+    pub fn line_at(&self, elapsed: Span) -> usize {
+        self.places.partition_point(|&place| self.row(place).elapsed < elapsed)
+    }
+
+    /// So many lines from one on; `orders` says how each row stands to the chosen one.
+    pub fn draw(&self, first: usize, count: usize, orders: Option<&[Order]>) -> Html {
+        let (width, height) = (self.words_x() + WORDS, HEAD + count * ROW);
+        let rails: String =
+            self.lanes.iter().map(|&lane| format!("M{} 0V{height}", self.x(lane))).collect();
+        let names = self.lanes.iter().map(|&lane| {
+            html! {
+                <text class="heading" x={self.x(lane).to_string()} y="18" text-anchor="middle">
+                    { &self.diagram.lanes()[usize::from(lane)] }
+                </text>
+            }
+        });
+        let end = self.len().min(first + count);
+        let lines = (first..end).map(|line| {
+            self.line(line, (first, end), orders.map(|all| all[self.places[line] as usize]))
+        });
+        html! {
+            <svg id="diagram" width={width.to_string()} height={height.to_string()}>
+                <path class="grid" d={rails} />
+                <g>{ for lines }</g>
+                <rect class="ground" width="100%" height={HEAD.to_string()} />
+                { for names }
+                if self.places.is_empty() {
+                    <text x="12" y="48">{ "No events. Run a step, or filter less." }</text>
+                }
+            </svg>
+        }
+    }
+
+    fn line(&self, line: usize, (first, end): (usize, usize), order: Option<Order>) -> Html {
+        const DOT: &str = "m-4 0a4 4 0 1 0 8 0a4 4 0 1 0 -8 0";
+        let row = self.row(self.places[line]);
+        let (class, sign) = match order {
+            None => ("", DOT),
+            Some(Order::Before) => ("before", "m0 -6l6 10h-12z"),
+            Some(Order::Chosen) => ("chosen", "m-6 -6h12v12h-12z"),
+            Some(Order::After) => ("after", "m0 6l6 -10h-12z"),
+            Some(Order::Concurrent) => ("concurrent", DOT),
+        };
+        let here = (self.x(row.lane) as f64, 0.0);
+        // An arrow belongs to its arrival, unless that is out of view.
+        let way = row.partner.and_then(|other| {
+            let its_line = self.line_of(other);
+            let there =
+                (self.x(self.row(other).lane) as f64, (its_line as f64 - line as f64) * ROW as f64);
+            if its_line < line {
+                Some(arrow(there, here))
+            } else {
+                (its_line >= end).then(|| arrow(here, there))
+            }
+        });
+        let class = classes!("event", class, (row.topic == Topic::Hazard).then_some("hazard"));
+        let micros = row.elapsed.micros();
+        let time = format!("{}.{:04} s", micros / 1_000_000, micros % 1_000_000 / 100);
+        let transform = format!("translate(0 {})", HEAD + (line - first) * ROW + ROW / 2);
+        html! {
+            <g {class} {transform}>
+                <rect y="-12" width="100%" height="24" />
+                <text class="time" x={TIMES.to_string()} y="4" text-anchor="end">{ time }</text>
+                <path class="way" d={way} />
+                <path class="spot" d={format!("M{} 0{sign}", here.0)} />
+                <text x={self.words_x().to_string()} y="4">{ self.diagram.sentence(row) }</text>
+            </g>
+        }
+    }
+
+    fn row(&self, place: u32) -> &Row {
+        &self.diagram.rows()[place as usize]
+    }
+
+    fn x(&self, lane: u16) -> usize {
+        TIMES
+            + self.lanes.partition_point(|&other| other < lane) * self.lane_width
+            + self.lane_width / 2
+    }
+
+    fn words_x(&self) -> usize {
+        TIMES + self.lanes.len() * self.lane_width
+    }
+}
+
+/// A line with a head, which ends just before its aim.
+fn arrow(from: (f64, f64), to: (f64, f64)) -> String {
+    let length = (to.0 - from.0).hypot(to.1 - from.1);
+    let (dx, dy) = ((to.0 - from.0) / length, (to.1 - from.1) / length);
+    let near = |back: f64, aside: f64| {
+        format!("{:.0} {:.0}", to.0 - back * dx - aside * dy, to.1 - back * dy + aside * dx)
+    };
+    let tip = near(6.0, 0.0);
+    format!("M{} {}L{tip}M{}L{tip}L{}", from.0, from.1, near(13.0, 3.5), near(13.0, -3.5))
+}

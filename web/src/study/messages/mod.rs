@@ -1,0 +1,138 @@
+//! The tab Messages: the run as a space-time diagram, with filters and one chosen event.
+//!
+//! `scroll` knows which rows are in view, and `drawing` draws these and no others.
+
+mod drawing;
+mod scroll;
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use hashslot_core::study::diagram::{Diagram, Sieve, Topic};
+use hashslot_core::study::{Job, Once, Outcome};
+use hashslot_core::words::Span;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use super::form::form;
+use super::picture;
+use super::sheet::OfRun;
+use super::work::use_work;
+use crate::components::chosen;
+use crate::hooks::use_is_narrow;
+use drawing::Chart;
+use scroll::Scroll;
+
+#[component]
+pub fn Messages(props: &OfRun) -> Html {
+    let work = use_work::<Once, _>(props.run.clone());
+    let begun = work.clone();
+    use_effect_with(props.run.clone(), move |run| {
+        begun.begin(Ok(Once::new(Job::Draw(run.clone()))))
+    });
+    match work.study().as_deref().and_then(Once::outcome) {
+        Some(Outcome::Drawn(diagram)) => html! {
+            <Drawn diagram={diagram.clone()} elapsed={props.elapsed} on_show={&props.on_show} />
+        },
+        _ if work.is_working() => work.status(),
+        _ => {
+            let run = props.run.clone();
+            let again =
+                form(&work, [], "Draw the diagram", move |_| Ok(Once::new(Job::Draw(run.clone()))));
+            html! { <>{ work.status() }{ again }</> }
+        }
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct Props {
+    diagram: Arc<Diagram>,
+    elapsed: Span,
+    on_show: Callback<Span>,
+}
+
+/// One diagram; another run gets another component.
+#[component]
+fn Drawn(Props { diagram, elapsed, on_show }: &Props) -> Html {
+    let sieve = use_state_eq(Sieve::default);
+    let chosen = use_state_eq(|| None::<u32>);
+    let lane_width = if use_is_narrow() { 38 } else { 58 };
+    let chart: Rc<Chart> = use_memo(((*sieve).clone(), lane_width), |(sieve, width)| {
+        Chart::new(diagram.clone(), sieve, *width)
+    });
+    let row = chosen.map(|place| diagram.rows()[place as usize]);
+    let setter = chosen.setter();
+    let on_choose = move |place| setter.set(Some(place));
+    let mut count = format!("{} of {} events", chart.len(), diagram.rows().len());
+    if diagram.left_out() > 0 {
+        count += &format!("; {} older ones are left out", diagram.left_out());
+    }
+    html! {
+        <>
+            { filters(diagram, &sieve) }
+            <Scroll {chart} chosen={*chosen} elapsed={*elapsed} {on_choose} />
+            <p class="saves chosen-event">
+                <span role="status">
+                    if let Some(row) = &row {
+                        <b>{ diagram.sentence(row) }</b>
+                        { " \u{25b2} can have caused it. \u{25bc} can follow from it. \u{25cb} is \
+                           independent of it." }
+                    } else {
+                        { "Time runs downwards. Choose an event to see what can have caused it." }
+                    }
+                </span>
+                if let Some(row) = row {
+                    <button id="show-event" type="button"
+                        onclick={on_show.reform(move |_| row.elapsed)}>
+                        { "Show on the stage" }
+                    </button>
+                }
+                <span id="event-count" class="dim">{ count }</span>
+                { picture::buttons("#diagram", "Messages") }
+            </p>
+        </>
+    }
+}
+
+fn filters(diagram: &Diagram, sieve: &UseStateHandle<Sieve>) -> Html {
+    let topics = Topic::ALL.map(|(topic, name)| {
+        let checked = sieve.topics.contains(&topic);
+        let onchange = changing(sieve, move |sieve, _: Event| match checked {
+            true => sieve.topics.retain(|&other| other != topic),
+            false => sieve.topics.push(topic),
+        });
+        html! { <label><input type="checkbox" {name} {checked} {onchange} />{ name }</label> }
+    });
+    let lanes = diagram.lanes().iter().enumerate().map(|(lane, name)| {
+        html! { <option value={lane.to_string()}>{ name }</option> }
+    });
+    let onchange = changing(sieve, |sieve, event: Event| {
+        sieve.lane = chosen(&event).and_then(|lane| lane.parse().ok())
+    });
+    let oninput = changing(sieve, |sieve, event: InputEvent| {
+        sieve.words = event.target_unchecked_into::<HtmlInputElement>().value()
+    });
+    html! {
+        <div class="sieve" role="group" aria-label="Filters">
+            { for topics }
+            <select aria-label="Node or client" {onchange}>
+                <option value="" selected=true>{ "all lanes" }</option>
+                { for lanes }
+            </select>
+            <input type="text" size="14" aria-label="Words" placeholder="key, slot, word"
+                {oninput} />
+        </div>
+    }
+}
+
+fn changing<E: 'static>(
+    sieve: &UseStateHandle<Sieve>,
+    change: impl Fn(&mut Sieve, E) + 'static,
+) -> Callback<E> {
+    let sieve = sieve.clone();
+    Callback::from(move |event| {
+        let mut changed = (*sieve).clone();
+        change(&mut changed, event);
+        sieve.set(changed);
+    })
+}

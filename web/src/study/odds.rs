@@ -1,0 +1,107 @@
+//! The tab "Too late?": how likely the failure of this run was, and its point of no return.
+
+use hashslot_core::study::{Odds, OddsReport, Point};
+use yew::prelude::*;
+
+use super::form::{Filled, choice, form};
+use super::picture;
+use super::sheet::OfRun;
+use super::work::use_work;
+use crate::files;
+
+/// Where the curves are, in a drawing of 420 by 270.
+const LEFT: f64 = 50.0;
+const WIDTH: f64 = 345.0;
+const BOTTOM: f64 = 225.0;
+const HEIGHT: f64 = 175.0;
+
+#[component]
+pub fn OddsPanel(props: &OfRun) -> Html {
+    let work = use_work::<Odds, _>(props.run.clone());
+    let run = props.run.clone();
+    let read = move |filled: &Filled| Ok(Odds::new(run.clone(), filled.number("Tries")?));
+    let tries = choice("Tries", ["20", "100", "500"].map(|count| (count, count)));
+    let report = work.study().map(|odds| odds.report().clone()).filter(|it| !it.points.is_empty());
+    let csv = report.as_ref().map(OddsReport::csv).unwrap_or_default();
+    let onclick = move |_| files::save("odds.csv", &csv);
+    html! {
+        <>
+            <p>
+                { "Did this run lose a write, or show another hazard? hashslot plays it again from \
+                   many moments, with other random numbers. It also tries to repair the network \
+                   and all nodes at each moment." }
+            </p>
+            { form(&work, [tries], "Find the point of no return", read) }
+            { work.status() }
+            if let Some(report) = report {
+                <h2>{ &report.what }</h2>
+                <p>
+                    { report.likelihood() }{ " " }
+                    if work.is_complete() { <b>{ report.verdict() }</b> }
+                </p>
+                { plot(&report) }
+                <p class="saves">
+                    { picture::buttons("#odds-plot", "Odds") }
+                    <button class="csv" type="button" {onclick}>{ "CSV" }</button>
+                    <span class="dim">{ "The pale bands are 95 % intervals." }</span>
+                </p>
+            }
+        </>
+    }
+}
+
+fn plot(report: &OddsReport) -> Html {
+    let grid = [0.0, 0.25, 0.5, 0.75, 1.0].map(|part| {
+        let seconds = part * report.happened_at_ms as f64 / 1_000.0;
+        html! {
+            <>
+                <path class="grid" d={format!("M{LEFT} {}h{WIDTH}", y(part))} />
+                <text x="44" y={(y(part) + 4.0).to_string()} text-anchor="end">
+                    { format!("{} %", part * 100.0) }
+                </text>
+                <text x={(LEFT + part * WIDTH).to_string()} y="243" text-anchor="middle">
+                    { format!("{seconds:.1} s") }
+                </text>
+            </>
+        }
+    });
+    html! {
+        <svg id="odds-plot" class="plot" viewBox="0 0 420 270" role="img"
+            aria-label="How likely it is at each moment. The button CSV saves the numbers.">
+            { for grid }
+            <text x="222" y="263" text-anchor="middle">{ "time since the first step" }</text>
+            <g class="shard-0 unrepaired">
+                { curve(report, |it| it.share, (14, "it happens with the same steps")) }
+            </g>
+            <g class="shard-4">
+                { curve(report, |it| it.share_repaired, (32, "it happens in spite of a repair")) }
+            </g>
+            if let Some(at_ms) = report.no_return_ms {
+                <path class="median" d={format!("M{} {BOTTOM}v-{HEIGHT}", x(report, at_ms))} />
+            }
+        </svg>
+    }
+}
+
+/// A line with its interval, and its name at a height of the key.
+fn curve(report: &OddsReport, share: fn(&Point) -> f64, (key, name): (u8, &str)) -> Html {
+    let place = |point: &Point, share| format!("{:.1},{:.1} ", x(report, point.at_ms), y(share));
+    let edge =
+        |end: usize| report.points.iter().map(move |it| place(it, report.interval(share(it))[end]));
+    let line: String = report.points.iter().map(|it| place(it, share(it))).collect();
+    html! {
+        <>
+            <polygon class="interval" points={edge(0).chain(edge(1).rev()).collect::<String>()} />
+            <path class="curve" d={format!("M{line}M{LEFT} {key}h24")} />
+            <text x="82" y={(key + 4).to_string()}>{ name }</text>
+        </>
+    }
+}
+
+fn x(report: &OddsReport, at_ms: u64) -> f64 {
+    LEFT + WIDTH * at_ms as f64 / report.happened_at_ms.max(1) as f64
+}
+
+fn y(share: f64) -> f64 {
+    BOTTOM - HEIGHT * share
+}

@@ -1,0 +1,113 @@
+//! A drawing of the page as a file, in SVG or PNG.
+//!
+//! A file has no style sheet. So each element of the copy gets what the browser computed for it.
+
+use gloo::utils::{document, window};
+use wasm_bindgen::prelude::*;
+use wasm_bindgen_futures::{JsFuture, spawn_local};
+use web_sys::{
+    CanvasRenderingContext2d, Element, HtmlCanvasElement, HtmlImageElement, XmlSerializer,
+};
+use yew::prelude::*;
+
+use crate::files;
+
+const LOOKS: [&str; 14] = [
+    "fill",
+    "fill-opacity",
+    "stroke",
+    "stroke-width",
+    "stroke-dasharray",
+    "stroke-linecap",
+    "stroke-linejoin",
+    "opacity",
+    "paint-order",
+    "font-family",
+    "font-size",
+    "font-weight",
+    "text-anchor",
+    "visibility",
+];
+/// A PNG has so many pixels for one of the page, unless browsers cannot paint so large a picture.
+const SHARPNESS: f64 = 2.0;
+const PIXELS_MAX: f64 = 8_192.0;
+
+/// The buttons that save the drawing which a selector names.
+pub fn buttons(selector: &str, title: &str) -> Html {
+    let words: Vec<&str> = title.split([' ', ',']).filter(|word| !word.is_empty()).collect();
+    let button = |ending: &'static str| {
+        let (selector, file) =
+            (selector.to_owned(), format!("{}.{ending}", words.join("-").to_lowercase()));
+        let onclick = move |_| {
+            let (selector, file) = (selector.clone(), file.clone());
+            spawn_local(async move {
+                if let Err(error) = save(&selector, &file).await {
+                    gloo::console::error!("the picture could not be saved", error);
+                }
+            });
+        };
+        let kind = ending.to_uppercase();
+        let label = format!("{title} as {kind}");
+        html! {
+            <button class={ending} type="button" aria-label={label} {onclick}>{ kind }</button>
+        }
+    };
+    html! { <span class="saves">{ button("svg") }{ button("png") }</span> }
+}
+
+async fn save(selector: &str, file: &str) -> Result<(), JsValue> {
+    let text = standalone(&document().query_selector(selector)?.ok_or("it is gone")?)?;
+    if file.ends_with(".svg") {
+        files::save(file, &text);
+        return Ok(());
+    }
+    let image = HtmlImageElement::new()?;
+    image.set_src(&format!("data:image/svg+xml,{}", js_sys::encode_uri_component(&text)));
+    JsFuture::from(image.decode()).await?;
+    let (width, height) = (f64::from(image.width()), f64::from(image.height()));
+    let scale = SHARPNESS.min(PIXELS_MAX / width.max(height));
+    let canvas: HtmlCanvasElement = document().create_element("canvas")?.unchecked_into();
+    canvas.set_width((width * scale) as u32);
+    canvas.set_height((height * scale) as u32);
+    let pen: CanvasRenderingContext2d =
+        canvas.get_context("2d")?.ok_or("no canvas")?.unchecked_into();
+    pen.draw_image_with_html_image_element_and_dw_and_dh(
+        &image,
+        0.0,
+        0.0,
+        width * scale,
+        height * scale,
+    )?;
+    files::download(file, &canvas.to_data_url()?)
+}
+
+/// The text of a drawing that looks the same without the page.
+fn standalone(drawing: &Element) -> Result<String, JsValue> {
+    let copy: Element = drawing.clone_node_with_deep(true)?.unchecked_into();
+    let (parts, copies) = (drawing.query_selector_all("*")?, copy.query_selector_all("*")?);
+    for (part, copy) in (0..parts.length()).filter_map(|at| parts.get(at).zip(copies.get(at))) {
+        let style = window().get_computed_style(part.unchecked_ref())?.ok_or("no style")?;
+        for name in LOOKS {
+            copy.unchecked_ref::<Element>()
+                .set_attribute(name, &style.get_property_value(name)?)?;
+        }
+    }
+    let ground = document().create_element_ns(drawing.namespace_uri().as_deref(), "rect")?;
+    for (name, value) in [("width", "100%"), ("height", "100%"), ("fill", &ground_of(drawing))] {
+        ground.set_attribute(name, value)?;
+    }
+    copy.prepend_with_node_1(&ground)?;
+    let size = drawing.get_bounding_client_rect();
+    copy.set_attribute("width", &size.width().round().to_string())?;
+    copy.set_attribute("height", &size.height().round().to_string())?;
+    XmlSerializer::new()?.serialize_to_string(&copy)
+}
+
+/// The colour that is seen behind a drawing.
+fn ground_of(drawing: &Element) -> String {
+    let around = std::iter::successors(Some(drawing.clone()), |it| it.parent_element());
+    let mut colours = around.filter_map(|it| {
+        window().get_computed_style(&it).ok()??.get_property_value("background-color").ok()
+    });
+    colours.find(|colour| !colour.starts_with("rgba")).unwrap_or_else(|| "white".to_owned())
+}

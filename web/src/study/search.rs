@@ -1,0 +1,73 @@
+//! The tab "Find a failure": random faults, until there is a short run for each hazard.
+
+use hashslot_core::explore::{Quarry, Tactic};
+use hashslot_core::node::BrokenRule;
+use hashslot_core::study::{Found, Search, Seeds, Story, Terrain};
+use hashslot_core::view::counted;
+use hashslot_core::world::condition::Condition;
+use yew::prelude::*;
+
+use super::form::{Filled, choice, form, suggesting, terrain_fields};
+use super::work::use_work;
+use crate::files;
+
+const SEEDS: Seeds = Seeds { first: 1, stride: 1, count: 1_000 };
+
+#[component]
+pub fn SearchPanel() -> Html {
+    let work = use_work::<Search, _>(());
+    let hazards = Quarry::HAZARDS.map(|quarry| (quarry.name(), Story::of(quarry).title));
+    let rules = BrokenRule::ALL.map(|(name, _)| (name, name));
+    let fields = [
+        choice("Look for", [("", "Everything")].into_iter().chain(hazards)),
+        suggesting("Or a condition", "", &["7000 cluster fail", "7004 is master"]),
+        choice("Break a rule", [("", "none")].into_iter().chain(rules)),
+        choice("Try", [("", "random faults"), ("1", "each message late")]),
+    ];
+    let missing =
+        |quarry| html! { <p class="dim">{ "Not found: " }{ Story::of(quarry).title }</p> };
+    html! {
+        <>
+            <p>
+                { "hashslot tries faults in many clusters. If something goes wrong, it leaves out \
+                   every step that is not necessary. You get a short lesson." }
+            </p>
+            { form(&work, fields.into_iter().chain(terrain_fields()), "Search", read) }
+            { work.status() }
+            if let Some(search) = work.study() {
+                <div class="tiles">{ for search.found().iter().map(tile) }</div>
+                if !work.is_working() { { for search.missing().map(missing) } }
+            }
+        </>
+    }
+}
+
+fn read(filled: &Filled) -> Result<Search, String> {
+    let broken_rule = BrokenRule::named(&filled.text("Break a rule"));
+    let wanted = match (filled.text("Or a condition").as_str(), filled.text("Look for").parse()) {
+        ("", Ok(quarry)) => vec![quarry],
+        ("", Err(_)) if broken_rule.is_some() => vec![Quarry::Invariant],
+        ("", Err(_)) => Quarry::HAZARDS.to_vec(),
+        (text, _) => vec![Quarry::Condition(Condition::parse(text).map_err(|it| it.to_string())?)],
+    };
+    let tactic = filled.number("Try").map_or(Tactic::Random, Tactic::Orders);
+    Search::new(Terrain { broken_rule, ..filled.terrain()? }, tactic, SEEDS, &wanted)
+}
+
+fn tile(found: &Found) -> Html {
+    let (name, lesson) = (found.trouble.to_string(), found.lesson.clone());
+    let (file, story) = (format!("{name}.md"), Story::of(found.trouble));
+    let onclick = move |_| files::save(&file, &lesson);
+    let size = format!(" {}, seed {}.", counted(found.faults as u64, "fault"), found.seed);
+    html! {
+        <article data-trouble={name}>
+            <h2>{ story.title }</h2>
+            <p class="dim">{ story.about }{ size }</p>
+            <pre>{ found.steps.join("\n") }</pre>
+            <p class="saves">
+                <a href={format!("#{}", found.fragment)}>{ "Open as a lesson" }</a>
+                <button type="button" {onclick}>{ "Save" }</button>
+            </p>
+        </article>
+    }
+}

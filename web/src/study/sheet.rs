@@ -1,0 +1,89 @@
+//! The sheet and its tabs. A tab that is left keeps what it has, and goes on with its work.
+
+use hashslot_core::study::Run;
+use hashslot_core::words::Span;
+use web_sys::{Element, HtmlDialogElement};
+use yew::prelude::*;
+
+use super::compare::Compare;
+use super::export::Export;
+use super::messages::Messages;
+use super::odds::OddsPanel;
+use super::search::SearchPanel;
+use super::sweep::SweepPanel;
+use super::work::trouble;
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    /// The run that the page shows, or why there is none.
+    pub run: Result<Run, String>,
+    pub elapsed: Span,
+    /// Shows a moment on the stage. It is a new one each time that the sheet is asked for.
+    pub on_show: Callback<Span>,
+}
+
+/// What a tab about the run gets.
+#[derive(Clone, Properties, PartialEq)]
+pub struct OfRun {
+    pub run: Run,
+    /// The moment that the page shows.
+    pub elapsed: Span,
+    pub on_show: Callback<Span>,
+}
+
+#[component]
+pub fn StudySheet(props: &Props) -> Html {
+    let (dialog, open) = (use_node_ref(), use_state_eq(|| "messages"));
+    use_effect_with((props.on_show.clone(), dialog.clone()), |(_, dialog)| {
+        dialog.cast::<HtmlDialogElement>().and_then(|dialog| dialog.show_modal().ok());
+    });
+    let on_show = use_callback((props.on_show.clone(), dialog.clone()), |at, (on_show, dialog)| {
+        close(dialog);
+        on_show.emit(at);
+    });
+    // A link opens a run on the page, which lies behind the sheet.
+    let onclick = use_callback(dialog.clone(), |event: MouseEvent, dialog| {
+        let target = event.target_dyn_into::<Element>();
+        if target.is_some_and(|it| it.matches("a, .close") == Ok(true)) {
+            close(dialog);
+        }
+    });
+    let of_run = |panel: fn(OfRun) -> Html| match &props.run {
+        Ok(run) => {
+            panel(OfRun { run: run.clone(), elapsed: props.elapsed, on_show: on_show.clone() })
+        }
+        Err(why) => trouble(why),
+    };
+    let tabs = [
+        ("messages", "Messages", of_run(|it| html! { <Messages ..it /> })),
+        ("compare", "What if?", of_run(|it| html! { <Compare ..it /> })),
+        ("odds", "Too late?", of_run(|it| html! { <OddsPanel ..it /> })),
+        ("search", "Find a failure", html! { <SearchPanel /> }),
+        ("sweep", "Many runs", html! { <SweepPanel /> }),
+        ("export", "Export", of_run(|it| html! { <Export ..it /> })),
+    ];
+    let buttons = tabs.each_ref().map(|&(id, name, _)| {
+        let (is_open, open) = (*open == id, open.setter());
+        html! {
+            <button id={format!("to-{id}")} type="button" aria-pressed={is_open.to_string()}
+                onclick={move |_| open.set(id)}>{ name }</button>
+        }
+    });
+    let panels = tabs.map(|(id, name, panel)| {
+        let hidden = *open != id;
+        html! { <section id={format!("study-{id}")} aria-label={name} {hidden}>{ panel }</section> }
+    });
+    html! {
+        <dialog ref={dialog} class="study" aria-label="Study" {onclick}>
+            <header>
+                <nav aria-label="Studies">{ for buttons }</nav>
+                <button class="close" type="button" aria-label="Close">{ "\u{d7}" }</button>
+            </header>
+            { for panels }
+        </dialog>
+    }
+}
+
+fn close(dialog: &NodeRef) {
+    dialog.cast::<HtmlDialogElement>().iter().for_each(HtmlDialogElement::close);
+}

@@ -1,0 +1,116 @@
+//! A study as a component sees it: begun, shown while it grows, and stopped.
+
+use std::cell::{Ref, RefCell};
+use std::rc::Rc;
+
+use gloo::timers::callback::Interval;
+use hashslot_core::study::Study;
+use yew::prelude::*;
+
+use super::crew::Crew;
+
+/// How often a study is drawn while it grows.
+const DRAWN_EVERY_MS: u32 = 250;
+
+#[derive(Clone, PartialEq)]
+enum Phase {
+    Idle,
+    Working,
+    Stopped,
+    Complete,
+    Failed(String),
+}
+
+/// The handle of a component; clones share the work.
+pub struct Work<S> {
+    study: UseStateHandle<Option<Rc<RefCell<S>>>>,
+    phase: UseStateHandle<Phase>,
+    crew: Rc<RefCell<Option<Rc<RefCell<Crew>>>>>,
+}
+
+/// No study yet. A study is given up when `about` changes.
+#[hook]
+pub fn use_work<S: Study + 'static, T: PartialEq + 'static>(about: T) -> Work<S> {
+    let (study, phase, crew) =
+        (use_state(|| None), use_state(|| Phase::Idle), use_mut_ref(|| None));
+    let work = Work { study, phase, crew };
+    let draw = use_force_update();
+    use_effect_with(work.is_working(), move |is_working| {
+        let interval =
+            is_working.then(|| Interval::new(DRAWN_EVERY_MS, move || draw.force_update()));
+        move || drop(interval)
+    });
+    let old = work.clone();
+    use_effect_with(about, move |_| move || old.give_up(Phase::Idle));
+    work
+}
+
+impl<S: Study + 'static> Work<S> {
+    /// Begins a study in the place of the last one, or says why there is none.
+    pub fn begin(&self, study: Result<S, String>) {
+        let study = match study {
+            Ok(study) => Rc::new(RefCell::new(study)),
+            Err(why) => return self.give_up(Phase::Failed(why)),
+        };
+        self.study.set(Some(study.clone()));
+        self.phase.set(Phase::Working);
+        let phase = self.phase.setter();
+        let on_end = move |end: Result<(), String>| {
+            phase.set(end.map_or_else(Phase::Failed, |()| Phase::Complete))
+        };
+        self.crew.replace(Some(Crew::start(study, on_end.into())));
+    }
+
+    pub fn study(&self) -> Option<Ref<'_, S>> {
+        self.study.as_ref().map(|study| study.borrow())
+    }
+
+    pub fn is_working(&self) -> bool {
+        *self.phase == Phase::Working
+    }
+
+    pub fn is_complete(&self) -> bool {
+        *self.phase == Phase::Complete
+    }
+
+    /// How far it is, with the way to stop it; or what went wrong.
+    pub fn status(&self) -> Html {
+        let progress = self.study().map(|study| study.progress()).unwrap_or_default();
+        let (word, class) = match &*self.phase {
+            Phase::Idle => return Html::default(),
+            Phase::Failed(why) => return trouble(why),
+            Phase::Working => ("Working", "working"),
+            Phase::Stopped => ("Stopped", "stopped"),
+            Phase::Complete => ("Done", "complete"),
+        };
+        let work = self.clone();
+        let onclick = move |_| {
+            work.crew.take();
+            work.phase.set(Phase::Stopped);
+        };
+        html! {
+            <p class={classes!("progress", class)}>
+                if self.is_working() {
+                    <button class="stop" type="button" {onclick}>{ "Stop" }</button>
+                }
+                <span><b role="status">{ word }</b>{ ": " }{ progress }</span>
+            </p>
+        }
+    }
+
+    fn give_up(&self, phase: Phase) {
+        self.crew.take();
+        self.study.set(None);
+        self.phase.set(phase);
+    }
+}
+
+impl<S> Clone for Work<S> {
+    fn clone(&self) -> Work<S> {
+        Work { study: self.study.clone(), phase: self.phase.clone(), crew: self.crew.clone() }
+    }
+}
+
+pub fn trouble(why: &str) -> Html {
+    html! { <p class="trouble" role="alert">{ why }</p> }
+}
