@@ -80,6 +80,8 @@ pub(super) struct Found<'a> {
     pub is_half_cut: bool,
     /// Whether a node was killed since time passed last.
     pub is_after_kill: bool,
+    /// The real steps whose logs count with this one.
+    pub beside: Vec<&'a Taken>,
 }
 
 /// All differences, in the order of the steps.
@@ -152,6 +154,7 @@ impl<'a> Sides<'a> {
             at_ms: None,
             is_half_cut: false,
             is_after_kill: false,
+            beside: self.beside(index).into_iter().map(|at| &self.real.steps[at]).collect(),
         }
     }
 

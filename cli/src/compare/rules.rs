@@ -82,6 +82,7 @@ static ROLE: Rule = rule(COMMANDS, "ROLE, HELLO");
 static CONFIG: Rule = rule(COMMANDS, "CONFIG GET, SET, REWRITE, HELP");
 static INFO: Rule = rule(COMMANDS, "INFO: its sections");
 static DEATH: Rule = rule(NETWORK, "The end of a killed process takes a moment");
+static BIRTH: Rule = rule(NETWORK, "The start of a process takes a moment");
 static SWALLOWED: Rule = rule(NETWORK, "Data that does not arrive is sent again after 200 ms");
 
 /// Every rule that may be named, for the test that the page has them all.
@@ -134,6 +135,7 @@ pub fn all() -> Vec<&'static Rule> {
         &CONFIG,
         &INFO,
         &DEATH,
+        &BIRTH,
         &SWALLOWED,
     ]
 }
@@ -271,6 +273,10 @@ const DYING: &[&str] = &[
     "Reconnecting to MASTER",
 ];
 
+/// What others write of a replaced master that is back, before and after it has become a replica.
+const BACK_AS_MASTER: &str = "master without slots is reachable again.";
+const BACK_AS_REPLICA: &str = "replica is reachable again.";
+
 const RESET_LINK: &str = "failed: Connection reset by peer";
 
 /// The rule that says that this difference may be.
@@ -286,7 +292,14 @@ pub(super) fn explained_by(found: &Found) -> Option<&'static Rule> {
     // A leader may switch to the new master one tick before it would have removed ODOWN.
     let is_odown_race = matches!(&found.expected[..], [line] if line.starts_with("-odown "))
         && found.taken.came.logged.iter().any(|one| one.text.starts_with("+failover-end "));
+    // A node that starts slowly can hear of its successor before it has spoken to anybody.
+    let is_slow_start = || {
+        let mut logged = found.beside.iter().flat_map(|taken| &taken.came.logged);
+        matches!(&found.expected[..], [line] if line.ends_with(BACK_AS_MASTER))
+            && logged.any(|one| one.text.ends_with(BACK_AS_REPLICA))
+    };
     match found.kind {
+        Kind::Log if is_slow_start() => Some(&BIRTH),
         Kind::Log if begins(LEFT_OUT) || is_next_round() => Some(&LOG),
         Kind::Log if (begins(DYING) || is_reset_link) && found.is_after_kill => Some(&DEATH),
         Kind::Log if is_odown_race => Some(&ODOWN),
@@ -329,5 +342,37 @@ fn of_condition(condition: &Condition) -> &'static Rule {
         Condition::SeesOwner { .. } | Condition::NoOtherOwner { .. } | Condition::Settled => &CLAIM,
         Condition::ClusterOk(_) | Condition::ClusterFail(_) => &COVERAGE,
         Condition::Linked { .. } => &SYNC,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::recording::{Came, Logged, Taken};
+    use super::*;
+
+    /// Why the simulator's line may be missing, if the real log has this one.
+    fn explanation(real: &str) -> Option<&'static Rule> {
+        let node = hashslot_core::world::step::Port::new(7000).unwrap();
+        let logged = vec![Logged { node, kind: real.to_owned(), text: real.to_owned(), at_ms: 0 }];
+        let action = Line::parse("$ run 1s").unwrap();
+        let taken = Taken { line: 1, action, came: Came { logged, ..Came::default() } };
+        explained_by(&Found {
+            taken: &taken,
+            kind: Kind::Log,
+            place: "the logs".to_owned(),
+            expected: vec![format!("Clear FAIL state for node <id> {BACK_AS_MASTER}")],
+            observed: "no such line".to_owned(),
+            at_ms: None,
+            is_half_cut: false,
+            is_after_kill: false,
+            beside: vec![&taken],
+        })
+    }
+
+    #[test]
+    fn a_slow_start_explains_the_other_reason_but_not_a_fail_that_stays() {
+        let cleared = "Clear FAIL state for node 1: replica is reachable again.";
+        assert_eq!(explanation(cleared), Some(&BIRTH));
+        assert_eq!(explanation("Cluster state changed: ok"), None);
     }
 }
