@@ -48,7 +48,7 @@ fn excused() -> Vec<String> {
 fn count(all: usize) -> usize {
     match std::env::var("HASHSLOT_SCRIPTS") {
         Ok(text) => text.parse::<usize>().expect("HASHSLOT_SCRIPTS is a number").min(all),
-        Err(_) => BY_DEFAULT,
+        Err(_) => BY_DEFAULT.min(all),
     }
 }
 
