@@ -7,8 +7,7 @@ use bytes::Bytes;
 
 use crate::cluster;
 use crate::data::{Reply, Spec};
-use crate::port::bus::Publication;
-use crate::server::{Additions, Asked, Heard, Mode, NO_CLUSTER, Reach, Server};
+use crate::server::{Additions, Mode, NO_CLUSTER, Server};
 use crate::words::ConnId;
 
 /// What stands in the place of a [`Member`](crate::cluster::Member).
@@ -21,14 +20,6 @@ impl Alone {
 }
 
 impl Mode for Alone {
-    fn redirect(&self, _: &Server, _: &Spec, _: &[Asked<'_>], _: ConnId) -> Option<Reply> {
-        None
-    }
-
-    fn turns_away(&self, _: &Server, _: ConnId, _: &Spec, _: &Bytes) -> Option<Reply> {
-        None
-    }
-
     fn additions(&self) -> Additions {
         self.0
     }
@@ -39,21 +30,5 @@ impl Mode for Alone {
 
     fn run(&mut self, _: &mut Server, _: &'static Spec, _: ConnId, _: &[Bytes]) -> Reply {
         Reply::error(NO_CLUSTER)
-    }
-
-    fn obey(&mut self, _: &mut Server, _: &[Bytes]) {}
-
-    fn hear_taker(&mut self, _: &mut Server, _: ConnId, _: Heard) {}
-
-    fn debug(&mut self, _: &mut Server, _: ConnId, _: &[Bytes]) -> Option<Reply> {
-        None
-    }
-
-    fn publish(&mut self, _: &mut Server, _: Publication, _: Reach) {}
-
-    fn follow_settings(&mut self, _: &mut Server) {}
-
-    fn links(&self) -> u64 {
-        0
     }
 }

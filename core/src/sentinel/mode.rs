@@ -7,8 +7,7 @@ use bytes::Bytes;
 
 use super::{Sentinel, commands};
 use crate::data::{self, Reply, Spec};
-use crate::port::bus::Publication;
-use crate::server::{Additions, Asked, Heard, Mode, Reach, Server};
+use crate::server::{Additions, Mode, Server};
 use crate::words::ConnId;
 
 /// The commands that a Sentinel answers as every server does.
@@ -47,29 +46,5 @@ impl Mode for Sentinel {
 
     fn additions(&self) -> Additions {
         Additions::NONE
-    }
-
-    fn redirect(&self, _: &Server, _: &Spec, _: &[Asked<'_>], _: ConnId) -> Option<Reply> {
-        None
-    }
-
-    fn turns_away(&self, _: &Server, _: ConnId, _: &Spec, _: &Bytes) -> Option<Reply> {
-        None
-    }
-
-    fn obey(&mut self, _: &mut Server, _: &[Bytes]) {}
-
-    fn hear_taker(&mut self, _: &mut Server, _: ConnId, _: Heard) {}
-
-    fn debug(&mut self, _: &mut Server, _: ConnId, _: &[Bytes]) -> Option<Reply> {
-        None
-    }
-
-    fn publish(&mut self, _: &mut Server, _: Publication, _: Reach) {}
-
-    fn follow_settings(&mut self, _: &mut Server) {}
-
-    fn links(&self) -> u64 {
-        0
     }
 }

@@ -25,25 +25,30 @@ pub enum Reach {
     Shard,
 }
 
+/// The answers that stand here are those of a server that knows no other one.
 pub trait Mode {
     /// Why a command is not answered here, if it is not: for its own keys, or for those of all
     /// calls that EXEC would run.
     fn redirect(
         &self,
-        server: &Server,
-        command: &Spec,
-        calls: &[Asked<'_>],
-        client: ConnId,
-    ) -> Option<Reply>;
+        _server: &Server,
+        _command: &Spec,
+        _calls: &[Asked<'_>],
+        _client: ConnId,
+    ) -> Option<Reply> {
+        None
+    }
 
     /// Why a client that waits for a key cannot get it here any more, if so.
     fn turns_away(
         &self,
-        server: &Server,
-        client: ConnId,
-        command: &Spec,
-        key: &Bytes,
-    ) -> Option<Reply>;
+        _server: &Server,
+        _client: ConnId,
+        _command: &Spec,
+        _key: &Bytes,
+    ) -> Option<Reply> {
+        None
+    }
 
     /// The commands that this version has, and others lack.
     fn additions(&self) -> Additions;
@@ -71,20 +76,24 @@ pub trait Mode {
     ) -> Reply;
 
     /// The stream of this server's master has a command that is none of data.
-    fn obey(&mut self, server: &mut Server, args: &[Bytes]);
+    fn obey(&mut self, _server: &mut Server, _args: &[Bytes]) {}
 
     /// A node that takes slots of this one has said something.
-    fn hear_taker(&mut self, server: &mut Server, conn: ConnId, heard: Heard);
+    fn hear_taker(&mut self, _server: &mut Server, _conn: ConnId, _heard: Heard) {}
 
     /// What DEBUG does to the bus; `None` if these words mean nothing there.
-    fn debug(&mut self, server: &mut Server, client: ConnId, args: &[Bytes]) -> Option<Reply>;
+    fn debug(&mut self, _server: &mut Server, _client: ConnId, _args: &[Bytes]) -> Option<Reply> {
+        None
+    }
 
     /// Tells others what was published here.
-    fn publish(&mut self, server: &mut Server, said: Publication, reach: Reach);
+    fn publish(&mut self, _server: &mut Server, _said: Publication, _reach: Reach) {}
 
     /// The settings of the server have changed.
-    fn follow_settings(&mut self, server: &mut Server);
+    fn follow_settings(&mut self, _server: &mut Server) {}
 
     /// How many connections with other nodes there are, or will be.
-    fn links(&self) -> u64;
+    fn links(&self) -> u64 {
+        0
+    }
 }
