@@ -3,8 +3,9 @@
 #![allow(clippy::unwrap_used)]
 
 use std::fs;
+use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::process::{Command, Output, Stdio};
 
 use hashslot_core::lab::{Answer, Ask, Lab, Request};
 use hashslot_core::node::BrokenRule;
@@ -48,6 +49,25 @@ fn what_was_not_found_is_said() {
     assert_eq!(found.status.code(), Some(1));
     let said = String::from_utf8_lossy(&found.stderr).into_owned();
     assert!(said.contains("not found in 3 seeds: ") && said.contains("two-masters"), "{said}");
+}
+
+#[test]
+fn ctrl_c_ends_a_search_and_keeps_what_was_found() {
+    let mut command = Command::new(binary());
+    command.args(["explore", "--json", "--within", "20m"]);
+    // No rule is broken, so the second one is never found.
+    command.args(["--find", "two-masters", "--find", "broken-invariant"]);
+    let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
+    let find: Value = serde_json::from_str(&lines.next().unwrap().unwrap()).unwrap();
+    assert!(
+        Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success()
+    );
+    let ended = child.wait_with_output().unwrap();
+    let said = String::from_utf8_lossy(&ended.stderr);
+    assert_eq!(ended.status.code(), Some(1), "{said}");
+    assert!(said.contains(" seeds: broken-invariant;"), "{said}");
+    replayed(&find, "two-masters");
 }
 
 fn finds(args: &[&str]) -> Vec<Value> {
