@@ -60,6 +60,11 @@ impl Certificates {
         if folder.join(NODE).exists() && folder.join(KEY).exists() {
             return Ok(());
         }
+        if let Some(name) = [AUTHORITY, NODE, KEY].iter().find(|name| folder.join(name).exists()) {
+            return Err(io::Error::other(format!(
+                "it has {name} already; name a folder with both {NODE} and {KEY}, or an empty one"
+            )));
+        }
         let made = Certificates::make(names)?;
         match create_private(folder) {
             Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(error),
@@ -156,5 +161,21 @@ impl rcgen::SigningKey for Key {
         let mut buffer = [0; 128];
         let signature = self.secret.sign_asn1::<Sha256>(&[message], &mut buffer);
         signature.map(<[u8]>::to_vec).map_err(|_| rcgen::Error::RemoteKeyError)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_folder_with_a_certificate_and_no_key_stays_as_it_is() {
+        let folder = std::env::temp_dir().join(format!("hashslot-half-{}", std::process::id()));
+        fs::create_dir_all(&folder).unwrap();
+        fs::write(folder.join(NODE), "mine").unwrap();
+        let refused = Certificates::ensure(&folder, &["localhost".to_owned()]).unwrap_err();
+        assert!(refused.to_string().starts_with("it has node.crt already"), "{refused}");
+        assert_eq!(fs::read_dir(&folder).unwrap().count(), 1);
+        fs::remove_dir_all(folder).unwrap();
     }
 }
