@@ -159,6 +159,15 @@ pub fn run(args: &ExportArgs) -> Result<(), Failure> {
     }
 }
 
+fn check_size(nodes: usize) -> Result<(), Failure> {
+    match nodes > NODES_MAX {
+        true => Err(Failure::usage(format!(
+            "this cluster has {nodes} nodes, and at most {NODES_MAX} can be exported"
+        ))),
+        false => Ok(()),
+    }
+}
+
 impl What {
     /// What is to be built; the nodes will be found by some names.
     fn plan(
@@ -169,26 +178,22 @@ impl What {
     ) -> Result<Plan, Failure> {
         self.make_room()?;
         let world = match &self.lesson {
-            None => World::formed(Setup {
-                masters: self.masters,
-                replicas: self.replicas,
-                ..Setup::default()
-            }),
+            None => {
+                let (masters, replicas) = (self.masters, self.replicas);
+                let setup = Setup { masters, replicas, ..Setup::default() };
+                check_size(setup.nodes().into())?;
+                World::formed(setup)
+            }
             Some(name) => world_of(name)?,
         };
         let mut shape = Shape::of(&world).ok_or_else(|| {
             Failure::usage("this lesson has no cluster: name another one, or use --masters")
         })?;
         shape.version = self.profile.unwrap_or(shape.version);
-        match shape.nodes.len() {
-            count if count > NODES_MAX => Err(Failure::usage(format!(
-                "this cluster has {count} nodes, and at most {NODES_MAX} can be exported"
-            ))),
-            count => {
-                let secrets = self.secure.then(|| self.make_secrets(&names(count))).transpose()?;
-                Ok(Plan::new(shape, first_port, image, secrets))
-            }
-        }
+        let count = shape.nodes.len();
+        check_size(count)?;
+        let secrets = self.secure.then(|| self.make_secrets(&names(count))).transpose()?;
+        Ok(Plan::new(shape, first_port, image, secrets))
     }
 
     /// Makes what keeps others out, and writes it beside the file.

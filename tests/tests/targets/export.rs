@@ -101,11 +101,13 @@ fn assert_clean(folder: &Path) {
     }
 }
 
+fn say(folder: &Path, word: &str) -> Output {
+    Command::new("sh").args(["c.sh", word]).current_dir(folder).output().expect("there is sh")
+}
+
 /// Starts the nodes of a script, asks something, and stops them.
 fn with_script<T>(folder: &Path, ask: impl FnOnce() -> T) -> T {
-    let say = |word| {
-        Command::new("sh").args(["c.sh", word]).current_dir(folder).output().expect("there is sh")
-    };
+    let say = |word| say(folder, word);
     assert_clean(folder);
     let started = say("start");
     let asked = ask();
@@ -129,6 +131,43 @@ fn a_script_starts_the_cluster_of_a_lesson_and_it_is_captured() {
     let capture = || Command::new(binary()).args(["capture", "127.0.0.1:22100"]).output();
     let captured = with_script(&folder, capture).expect("it runs");
     assert_eq!(lab_of(&done(captured)), lab_of(UNEVEN));
+    fs::remove_dir_all(folder).expect("the folder goes");
+}
+
+#[test]
+fn one_node_starts_again_and_the_data_of_another_cluster_is_refused() {
+    if !RealServer::is_installed() {
+        return;
+    }
+    let folder = folder("again");
+    let export = |masters| {
+        let _ = fs::remove_file(folder.join("c.sh"));
+        let args = ["export", "script", "--replicas", "0", "--first-port", "22120"];
+        hashslot(&folder, &[&args[..], &["--masters", masters, "--out", "c.sh"]].concat());
+    };
+    for masters in ["1", "3"] {
+        let _ = fs::remove_dir_all(folder.join("hashslot-cluster"));
+        export(masters);
+        with_script(&folder, || ());
+    }
+    export("2");
+    let started = say(&folder, "start");
+    done(say(&folder, "stop"));
+    let told = String::from_utf8_lossy(&started.stderr);
+    assert!(!started.status.success() && told.contains("of another size"), "{started:?}");
+    fs::remove_dir_all(folder).expect("the folder goes");
+}
+
+#[test]
+fn an_image_keeps_its_name_and_too_many_nodes_are_refused() {
+    let folder = folder("image");
+    for kind in ["compose", "kubernetes"] {
+        let file = hashslot(&folder, &["export", kind, "--image", "acme/REACH:7-SUPPORT"]);
+        assert_eq!(file.matches("image: \"acme/REACH:7-SUPPORT\"\n").count(), 2, "{file}");
+    }
+    let large = ["export", "script", "--masters", "100", "--replicas", "10"];
+    let refused = Command::new(binary()).args(large).output().expect("it runs");
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("has 1100 nodes"), "{refused:?}");
     fs::remove_dir_all(folder).expect("the folder goes");
 }
 

@@ -41,6 +41,7 @@ pub fn write(plan: &Plan, clients: Clients) -> String {
         .replace("VOLUMES\n", &volumes.collect::<String>())
         // Compose takes one dollar sign for a variable of its own.
         .replace("FORM\n", &indented(&founding.script().replace('$', "$$"), 8));
+    file = plan.name_image(&file);
     if plan.secrets.is_none() {
         return file.replace("GIVEN\n", "");
     }

@@ -4,7 +4,6 @@
 #   docker compose logs form   see whether it is
 #   REACH
 #   docker compose down        stop it; with -v, its data is deleted, too
-name: hashslot
 
 x-node: &node
   image: IMAGE

@@ -1,6 +1,7 @@
 //! The shell script that forms a cluster of empty nodes, for whatever starts them.
 
 use super::plan::Plan;
+use crate::words::SlotRange;
 
 const SCRIPT: &str = include_str!("founding.sh");
 
@@ -35,6 +36,7 @@ impl Founding<'_> {
             .replace("ORDERS\n", &self.orders())
     }
 
+    /// A single node never knows another one, so it gets them at each start, and may have it all.
     fn orders(&self) -> String {
         let nodes = || self.plan.shape.nodes.iter().zip(&self.places).enumerate();
         let mut lines = Vec::new();
@@ -42,9 +44,14 @@ impl Founding<'_> {
             let ends = node.slots.iter().flat_map(|range| [range.first, range.last]);
             let ends: Vec<String> = ends.map(|slot| slot.to_string()).collect();
             if !ends.is_empty() {
-                lines.push(format!("order {place} cluster addslotsrange {}", ends.join(" ")));
+                let size = |range: &SlotRange| range.last.index() + 1 - range.first.index();
+                let count: usize = node.slots.iter().map(size).sum();
+                let add = format!("order {place} cluster addslotsrange {}", ends.join(" "));
+                lines.push(format!("says {place} slots_assigned {count} || {add}"));
             }
-            lines.push(format!("order {place} cluster set-config-epoch {}", index + 1));
+            let epoch = index + 1;
+            let set = format!("order {place} cluster set-config-epoch {epoch}");
+            lines.push(format!("says {place} my_epoch {epoch} || {set}"));
         }
         for place in &self.places[1..] {
             let (host, port) = place.rsplit_once(':').expect("a place has a port");

@@ -7,7 +7,7 @@ ask() {
     shift
     CLIENT -h "${place%:*}" -p "${place##*:}" "$@"
 }
-known() { ask "$1" cluster info | tr -d '\r' | sed -n 's/^cluster_known_nodes://p'; }
+says() { [ "$(ask "$1" cluster info | tr -d '\r' | sed -n "s/^cluster_$2://p")" = "$3" ]; }
 order() {
     for _ in $(seq 300); do
         answer="$(ask "$@" 2>&1 || true)"
@@ -26,13 +26,16 @@ await() {
     exit 1
 }
 answers() { [ "$(ask "$1" ping 2>/dev/null)" = PONG ]; }
-knows_all() { [ "$(known "$1")" = COUNT ]; }
+knows_all() { says "$1" known_nodes COUNT; }
 knows_replicas() { [ "$(ask "$1" cluster nodes | grep -c slave)" = REPLICAS ]; }
-is_well() { ask "$1" cluster info | grep -q cluster_state:ok; }
+is_well() { says "$1" state ok; }
 
 for node in $nodes; do await answers "$node"; done
-if [ "$(known FIRST)" = 1 ]; then
+if says FIRST known_nodes 1; then
 ORDERS
+elif ! knows_all FIRST; then
+    echo "The nodes have the data of a cluster of another size. Use that cluster, or delete its data." >&2
+    exit 1
 fi
 for node in $nodes; do await is_well "$node"; done
 echo "The cluster is ready."

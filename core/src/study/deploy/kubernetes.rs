@@ -35,7 +35,8 @@ pub fn write(plan: &Plan) -> String {
     };
     let reach = plan.reach(" -c", SECRETS);
     let reach = if plan.secrets.is_some() { format!("sh -c '{reach}'") } else { reach };
-    plan.fill(RESOURCES, SECRETS)
+    let resources = plan
+        .fill(RESOURCES, SECRETS)
         .replace("REACH", &reach)
         .replace("COUNT", &count.to_string())
         .replace("PLACES\n", &places.collect::<String>())
@@ -44,9 +45,9 @@ pub fn write(plan: &Plan) -> String {
         .replace(" ANNOUNCED", &format!(" {announced}"))
         .replace("BIND", "$(hostname -i) 127.0.0.1")
         .replace("PORT", "6379")
-        .replace("FORM\n", &indented(&founding.script(), 4))
-        // Nothing is looked for in a key.
-        .replace("SECRET\n", &secret(plan))
+        .replace("FORM\n", &indented(&founding.script(), 4));
+    // Nothing is looked for in a key.
+    plan.name_image(&resources).replace("SECRET\n", &secret(plan))
 }
 
 /// The names of the nodes for their clients.

@@ -74,7 +74,11 @@ impl Plan {
             .replace("CLIENT", &self.client)
             .replace("SETTINGS", &settings)
             .replace("SECRETS", secrets)
-            .replace("IMAGE", &self.image)
+    }
+
+    /// Puts the image into a file. This comes last, because its name may contain any word.
+    pub fn name_image(&self, file: &str) -> String {
+        file.replace("image: IMAGE\n", &format!("image: \"{}\"\n", self.image))
     }
 
     fn summary(&self) -> String {

@@ -2,8 +2,9 @@
 //!
 //! The problem: the same cluster is told by a real node, by a simulated one, and by a lesson, and
 //! each has other names for its nodes. The idea: nodes are known by their places in one order, in
-//! which a lesson names them 7000 and up. Masters come first, by their first slot; then the first
-//! replica of each in the same order, then the second ones. Nodes without slots come last.
+//! which a lesson names them 7000 and up. Masters come first, by their first slot, and then
+//! those that have only replicas. The first replica of each follows in the same order, then the
+//! second ones. All other nodes come last.
 
 use crate::node::{Belief, Opinion, Role, Version};
 use crate::words::{NodeId, SlotRange, Span};
@@ -31,10 +32,13 @@ pub struct Seat {
 /// Puts nodes into the order.
 pub fn seats(known: &[Known]) -> Vec<Seat> {
     let first_slot = |&index: &usize| known[index].slots.iter().map(|range| range.first).min();
+    let is_followed = |one: &Known| {
+        one.master.is_none() && known.iter().any(|other| other.master == Some(one.id))
+    };
     let all = 0..known.len();
     let (mut masters, others): (Vec<usize>, Vec<usize>) =
-        all.partition(|&index| !known[index].slots.is_empty());
-    masters.sort_by_key(first_slot);
+        all.partition(|&index| !known[index].slots.is_empty() || is_followed(&known[index]));
+    masters.sort_by_key(|index| (first_slot(index).is_none(), first_slot(index)));
     let master_of =
         |node: usize| masters.iter().position(|&one| Some(known[one].id) == known[node].master);
     let mut followers: Vec<Vec<usize>> = vec![Vec::new(); masters.len()];
@@ -143,5 +147,20 @@ mod tests {
         let mut other = shape.clone();
         other.nodes[5].master = Some(0);
         assert_eq!(other.evenly(), None);
+    }
+
+    #[test]
+    fn a_master_without_slots_keeps_its_replica() {
+        let id = |letter: &str| NodeId::parse(letter.repeat(40).as_bytes()).unwrap();
+        let node = |name, master: Option<&str>, slots| Known {
+            id: id(name),
+            master: master.map(id),
+            slots,
+            has_failed: false,
+        };
+        let all = crate::words::Slot::all().collect::<crate::words::SlotSet>().ranges();
+        let known = [node("a", Some("b"), vec![]), node("b", None, vec![]), node("c", None, all)];
+        let order: Vec<_> = seats(&known).iter().map(|seat| (seat.known, seat.master)).collect();
+        assert_eq!(order, [(2, None), (1, None), (0, Some(1))]);
     }
 }
