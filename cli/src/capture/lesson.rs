@@ -6,14 +6,19 @@
 use hashslot::lessons::with_output;
 use hashslot_core::lesson::Stage;
 use hashslot_core::study::deploy::shape::Shape;
-use hashslot_core::words::{NodeId, Slot};
+use hashslot_core::words::{NodeId, Slot, Span};
 
 use crate::failure::Failure;
+
+pub const TIMEOUT_UNKNOWN: &str = "The node did not tell its node timeout, so the lesson has the \
+    usual one.\nWrite yours behind `node-timeout` at the top of the file.";
 
 /// What only the captured cluster can tell.
 pub struct Named {
     /// The server and its version, such as `Valkey 9.1.2`.
     pub release: String,
+    /// Whether it has told its node timeout.
+    pub has_timeout: bool,
     /// Where each node is, in the order of the shape.
     pub addresses: Vec<String>,
     pub moving: Vec<Moving>,
@@ -59,7 +64,8 @@ pub fn write(shape: &Shape, named: &Named) -> Result<String, Failure> {
     for (index, _) in failed {
         steps.push(format!("$ kill {}", port(index)));
         if let Some(alive) = alive {
-            steps.push(format!("$ run until {} sees {} fail", port(alive), port(index)));
+            let (alive, failed, within) = (port(alive), port(index), patience(shape));
+            steps.push(format!("$ run until {alive} sees {failed} fail within {within}"));
         }
     }
     let (server, timeout) = (shape.version.front_matter(), shape.node_timeout);
@@ -73,6 +79,9 @@ pub fn write(shape: &Shape, named: &Named) -> Result<String, Failure> {
         named.release,
         shape.version.title(),
     );
+    if !named.has_timeout {
+        text += &format!("{TIMEOUT_UNKNOWN}\n\n");
+    }
     text += "| node | in the real cluster |\n|---|---|\n";
     for (index, address) in named.addresses.iter().enumerate() {
         text += &format!("| {} | `{}` |\n", port(index), address.replace(['`', '|'], "?"));
@@ -83,6 +92,11 @@ pub fn write(shape: &Shape, named: &Named) -> Result<String, Failure> {
     }
     text += "\nSee what a node knows. Then break something.\n\n```lab\n7000> CLUSTER NODES\n```\n";
     with_output(&text)
+}
+
+/// How long news can take to reach all nodes.
+fn patience(shape: &Shape) -> Span {
+    (shape.node_timeout * 3).max(Span::from_secs(60))
 }
 
 fn port(index: usize) -> usize {
@@ -114,7 +128,7 @@ fn building(shape: &Shape) -> Vec<String> {
             steps.push(format!("{port}> CLUSTER REPLICATE <id {master}>"));
         }
     }
-    steps.push("$ run until settled within 60s".to_owned());
+    steps.push(format!("$ run until settled within {}", patience(shape)));
     steps
 }
 
@@ -131,7 +145,7 @@ mod tests {
     use super::*;
     use hashslot_core::node::Version;
     use hashslot_core::study::deploy::shape::Node;
-    use hashslot_core::words::{SlotRange, Span};
+    use hashslot_core::words::SlotRange;
 
     #[test]
     fn a_cluster_in_trouble_is_captured_with_its_trouble() {
@@ -146,7 +160,7 @@ mod tests {
         let node = |slots, master, has_failed| Node { slots, master, has_failed };
         let shape = Shape {
             version: Version::Valkey9,
-            node_timeout: Span::from_secs(5),
+            node_timeout: Span::from_secs(60),
             nodes: vec![
                 node(slots(0, 99), None, false),
                 node(slots(100, 9_999), None, false),
@@ -156,12 +170,14 @@ mod tests {
         };
         let named = Named {
             release: "Valkey 9.1.2".to_owned(),
+            has_timeout: false,
             addresses: vec!["10.0.0.5:6379".to_owned(); 4],
             moving: vec![moving],
         };
         let lesson = write(&shape, &named).unwrap_or_else(|failure| panic!("{failure}"));
         assert!(lesson.contains("7000> CLUSTER SETSLOT 93 MIGRATING <id 7001>\nOK\n"), "{lesson}");
-        assert!(lesson.contains("$ kill 7003\n$ run until 7000 sees 7003 fail\n"), "{lesson}");
+        assert!(lesson.contains("$ kill 7003\n$ run until 7000 sees 7003 fail "), "{lesson}");
+        assert!(lesson.contains(TIMEOUT_UNKNOWN) && !lesson.contains("(refused)"), "{lesson}");
         assert!(lesson.contains("slave,fail"), "{lesson}");
         assert!(lesson.contains("connected 0-99 [93->-"), "{lesson}");
     }

@@ -18,7 +18,7 @@ use crate::failure::Failure;
 use crate::line::{Line, Tls};
 use crate::release::Release;
 use crate::terminal::harmless;
-use lesson::{Moving, Named, write};
+use lesson::{Moving, Named, TIMEOUT_UNKNOWN, write};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -74,7 +74,10 @@ pub fn run(args: &CaptureArgs) -> Result<(), Failure> {
     let view = Topology::parse(&table).filter(|view| !view.rows.is_empty()).ok_or_else(|| {
         Failure::usage(format!("{} has no table of nodes: name a node of a cluster", line.address))
     })?;
-    let text = lesson_of(&view, &release, timeout.unwrap_or(NODE_TIMEOUT))?;
+    let text = lesson_of(&view, &release, timeout)?;
+    if timeout.is_none() {
+        eprintln!("{TIMEOUT_UNKNOWN}");
+    }
     let Some(path) = &args.out else {
         stdout().write_all(text.as_bytes())?;
         return Ok(());
@@ -92,7 +95,7 @@ pub fn run(args: &CaptureArgs) -> Result<(), Failure> {
 }
 
 /// The text of the lesson. Nodes that are just joining, or are forgotten, are left out.
-fn lesson_of(view: &Topology, release: &Release, timeout: Span) -> Result<String, Failure> {
+fn lesson_of(view: &Topology, release: &Release, timeout: Option<Span>) -> Result<String, Failure> {
     let rows: Vec<&Row> = view.rows.iter().filter(|row| !row.has("handshake")).collect();
     if rows.len() > Stage::NODES_MAX as usize {
         return Err(Failure::usage(format!(
@@ -114,6 +117,7 @@ fn lesson_of(view: &Topology, release: &Release, timeout: Span) -> Result<String
     let seat_of = |id: NodeId| places.iter().position(|seat| known[seat.known].id == id);
     let named = Named {
         release: release.to_string(),
+        has_timeout: timeout.is_some(),
         addresses: places.iter().map(|seat| place_of(rows[seat.known])).collect(),
         moving: view
             .myself()
@@ -123,7 +127,7 @@ fn lesson_of(view: &Topology, release: &Release, timeout: Span) -> Result<String
             })
             .collect(),
     };
-    write(&Shape::new(release.nearest(), timeout, &known), &named)
+    write(&Shape::new(release.nearest(), timeout.unwrap_or(NODE_TIMEOUT), &known), &named)
 }
 
 /// Where clients find a node.
