@@ -22,7 +22,7 @@ GitHub, GitLab and many editors show Mermaid diagrams, in a block that begins wi
 
 Exit codes:
   0  done
-  2  there is no such lesson, or it has mistakes";
+  2  there is no such lesson, it has mistakes, or its first events are not kept";
 
 /// For whom the events are written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -62,7 +62,8 @@ pub struct EventsArgs {
 pub fn run(args: &EventsArgs) -> Result<(), Failure> {
     let session = played(&args.lesson)?;
     let detail = if args.all { Detail::All } else { Detail::News };
-    let events = Events::of(&session, args.from..=args.to.unwrap_or(Span::MAX), detail);
+    let events = Events::of(&session, args.from..=args.to.unwrap_or(Span::MAX), detail)
+        .map_err(|error| Failure::usage(format!("{error}: add --from {}", error.kept_from)))?;
     let text = match args.form {
         Form::Text => events.text(),
         Form::Json => events.json(),

@@ -89,7 +89,7 @@ fn is_full(error: &io::Error) -> bool {
 /// Saves a run. A file that holds anything else is not replaced.
 pub fn save_run(path: &Path, text: &str) -> Result<(), String> {
     let shown = path.display();
-    if holds_other(path) {
+    if holds_other(path, RUN_LEAD) {
         return Err(format!("{shown} exists and is not a saved run: name another file"));
     }
     replace(path, text.as_bytes())
@@ -100,7 +100,7 @@ pub fn save_run(path: &Path, text: &str) -> Result<(), String> {
 /// new name, if there was a run. A file that holds anything else stays, and is an error.
 pub fn set_aside(path: &Path) -> Result<Option<PathBuf>, String> {
     let shown = path.display();
-    if holds_other(path) {
+    if holds_other(path, RUN_LEAD) {
         return Err(format!("{shown} exists and is not a recorded run"));
     }
     let Some(old) = fs::metadata(path).ok().filter(|found| found.is_file() && found.len() > 0)
@@ -115,13 +115,20 @@ pub fn set_aside(path: &Path) -> Result<Option<PathBuf>, String> {
     Ok(Some(free))
 }
 
-/// Whether there is a file that is neither empty nor a run.
-fn holds_other(path: &Path) -> bool {
-    let is_file = fs::metadata(path).is_ok_and(|found| found.is_file() && found.len() > 0);
+/// Whether there is a file that is not empty, and does not begin with these words.
+pub fn holds_other(path: &Path, lead: &str) -> bool {
+    const HEAD_BYTES: u64 = 256;
+    if !fs::metadata(path).is_ok_and(|found| found.is_file() && found.len() > 0) {
+        return false;
+    }
     let mut head = Vec::new();
-    let read = File::open(path).and_then(|file| file.take(64).read_to_end(&mut head));
-    let is_run = || Document::read(&head).is_ok_and(|head| head.text.starts_with(RUN_LEAD));
-    is_file && read.is_ok() && !is_run()
+    let read = File::open(path).and_then(|file| file.take(HEAD_BYTES).read_to_end(&mut head));
+    // The head may end in the middle of a character.
+    let is_ours = (0..4).any(|cut| {
+        let head = Document::read(&head[..head.len().saturating_sub(cut)]);
+        head.is_ok_and(|head| head.text.starts_with(lead))
+    });
+    read.is_ok() && !is_ours
 }
 
 fn with_end(path: &Path, end: &str) -> PathBuf {

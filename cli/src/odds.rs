@@ -9,7 +9,7 @@ use hashslot_core::study::{Odds, OddsReport, Run};
 
 use crate::failure::Failure;
 use crate::lessons::LessonParser;
-use crate::studies::{complete, played, save_csv};
+use crate::studies::{check_csv, complete, played, save_csv};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -48,6 +48,7 @@ pub struct OddsArgs {
 pub fn run(args: &OddsArgs) -> Result<(), Failure> {
     let saved = played(&args.lesson)?.save().map_err(|error| Failure::usage(error.to_string()))?;
     let mut odds = Odds::new(Run::new(&saved), args.tries);
+    check_csv(args.csv.as_deref(), &odds.report().csv())?;
     complete(&mut odds)?;
     let report = odds.report();
     let text = if args.json { serde_json::to_string(report)? } else { text(report) };

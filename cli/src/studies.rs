@@ -11,7 +11,7 @@ use hashslot_core::words::Document;
 use hashslot_core::world::Session;
 
 use crate::failure::Failure;
-use crate::file::{first_line, replace};
+use crate::file::{first_line, holds_other, replace};
 use crate::lessons::read_lesson;
 use crate::parallel;
 use crate::terminal::harmless;
@@ -81,6 +81,18 @@ pub fn read_text(path: &Path) -> Result<String, Failure> {
 
 pub fn unreadable(path: &Path, why: &dyn std::fmt::Display) -> Failure {
     Failure::usage(harmless(&format!("{} cannot be read: {why}", path.display())))
+}
+
+/// Refuses a file for a table, if it holds anything but an older table with the same columns.
+pub fn check_csv(path: Option<&Path>, table: &str) -> Result<(), Failure> {
+    let columns = table.lines().next().unwrap_or_default();
+    match path.filter(|path| holds_other(path, columns)) {
+        Some(path) => Err(Failure::usage(harmless(&format!(
+            "{} exists and is not such a table: name another file",
+            path.display()
+        )))),
+        None => Ok(()),
+    }
 }
 
 /// Writes a table, if a file is named for it.

@@ -65,3 +65,27 @@ fn events_are_written_for_other_programs() {
     }
     assert!(heard > 0, "{log}");
 }
+
+#[test]
+fn a_sweep_says_how_many_runs_had_no_failover() {
+    let args = ["sweep", "cluster-node-timeout", "5000", "--runs", "12", "--watch", "7500ms"];
+    let table = hashslot(&args);
+    let first = text(&table.stdout).lines().nth(1).unwrap();
+    assert!(first.contains("), none in ") && first.contains(" of 12 runs"), "{first}");
+}
+
+#[test]
+fn a_table_replaces_an_older_table_and_no_other_file() {
+    let path = std::env::temp_dir().join(format!("hashslot-table-{}", std::process::id()));
+    let file = path.to_str().unwrap();
+    let sweep = ["sweep", "masters", "3", "--runs", "1", "--watch", "1s", "--csv", file];
+    std::fs::write(&path, "my notes\n").unwrap();
+    for args in [&sweep[..], &["odds", "a-master-dies", "--csv", file]] {
+        let refused = hashslot(args);
+        assert!(text(&refused.stderr).contains("is not such a table"), "{refused:?}");
+        assert_eq!(std::fs::read_to_string(&path).unwrap(), "my notes\n");
+    }
+    std::fs::remove_file(&path).unwrap();
+    assert!(hashslot(&sweep).status.success() && hashslot(&sweep).status.success());
+    std::fs::remove_file(&path).unwrap();
+}

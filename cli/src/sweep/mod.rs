@@ -13,7 +13,7 @@ use serde::Serialize;
 
 use crate::failure::Failure;
 use crate::profile;
-use crate::studies::{complete, save_csv};
+use crate::studies::{check_csv, complete, save_csv};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -91,6 +91,7 @@ pub fn run(args: &SweepArgs) -> Result<(), Failure> {
         watch: args.watch,
     };
     let mut sweep = Sweep::new(experiment, &args.values, args.runs).map_err(Failure::usage)?;
+    check_csv(args.csv.as_deref(), &sweep.csv())?;
     complete(&mut sweep)?;
     let mut out = io::stdout().lock();
     if args.json {

@@ -1,10 +1,12 @@
 //! The figures of a sweep, for people: a block for each quantity, and a line for each value.
 
-use hashslot_core::study::{QUANTITIES, Quantity, Series, Spread, histogram};
+use hashslot_core::study::{QUANTITIES, Quantity, Series, histogram};
 
 use crate::terminal::harmless;
 
 const BARS: usize = 24;
+/// The width of the column with the medians.
+const ROOM_LEAST: usize = 24;
 /// From empty to full.
 const SIGNS: [char; 9] = [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
@@ -12,8 +14,9 @@ pub fn table(setting: &str, all: &[Series]) -> String {
     let blocks: String = QUANTITIES.iter().map(|quantity| block(quantity, setting, all)).collect();
     let runs = all.first().map_or(0, |series| series.costs.len());
     format!(
-        "{blocks}Each line is the median of {runs} clusters. In brackets: where the true median \
-         is, with a\nprobability of 95 percent. The bars show all clusters.\n"
+        "{blocks}Each line is the median of {runs} runs. In brackets: where the true median is, \
+         with a\nprobability of 95 percent. The bars show the single runs. The time of a \
+         failover is from\nthe runs that had one.\n"
     )
 }
 
@@ -23,11 +26,12 @@ fn block(quantity: &Quantity, setting: &str, all: &[Series]) -> String {
         return format!("{title}: none\n\n");
     };
     let width = all.iter().map(|series| series.value.len()).max().unwrap_or(0);
+    let expected = |series: &Series| quantity.expected(&series.costs);
+    let room = all.iter().map(|series| expected(series).len()).fold(ROOM_LEAST, usize::max);
     let line = |series: &Series| {
-        let values = quantity.of(&series.costs);
-        let bars = picture(histogram(&values, least, greatest));
-        let expected = Spread::of(values).map_or("none".to_owned(), |it| quantity.expected(&it));
-        format!("  {setting} {:<width$}  {expected:<24} |{bars}|\n", harmless(&series.value))
+        let bars = picture(histogram(&quantity.of(&series.costs), least, greatest));
+        let (value, expected) = (harmless(&series.value), expected(series));
+        format!("  {setting} {value:<width$}  {expected:<room$} |{bars}|\n")
     };
     format!(
         "{title}: from {least:.digits$} to {greatest:.digits$}\n{}\n",

@@ -7,7 +7,7 @@ use crate::world::client::ClientNote;
 use crate::world::event::What;
 use crate::world::hazard::Hazard;
 use crate::world::step::Step;
-use crate::world::{EventKind, Level, Setup, Trace, World};
+use crate::world::{EventKind, Level, Setup, Trace, Waited, World};
 
 /// How often it is looked whether all slots are served: while they are, and while they are not.
 const LOOKS: [Span; 2] = [Span::from_millis(100), Span::from_millis(10)];
@@ -43,30 +43,54 @@ pub fn measure(
     let mut trace = Trace::new(Level::Full);
     world.apply(&Step::Workload { rate_per_second, keys: KEYS }, &mut trace);
     world.run_for(BEFORE, &mut trace);
-    let (begun, mut known) = (world.now(), trace.len());
+    let (begun, known) = (world.now(), trace.len());
+    let mut watched = Watched { world, trace, begun, known, cost: Cost::default() };
     for step in steps {
-        world.apply(step, &mut trace);
+        watched.follow(step)?;
     }
-    let mut cost = Cost::default();
-    loop {
-        for event in trace.from(known) {
+    watched.follow(&Step::Run((begun + watch).since(watched.world.now())))?;
+    Ok(watched.cost)
+}
+
+/// A cluster, and what it has cost since the first step.
+struct Watched {
+    world: World,
+    trace: Trace,
+    begun: Time,
+    /// How many events are counted.
+    known: usize,
+    cost: Cost,
+}
+
+impl Watched {
+    /// Does a step, and watches the cluster for as long as the step waits.
+    fn follow(&mut self, step: &Step) -> Result<(), String> {
+        let step = self.world.begin(step, &mut self.trace);
+        let [seldom, often] = LOOKS;
+        loop {
+            let (from, is_served) = (self.world.now(), is_served(&self.world));
+            let stop = from + if is_served { seldom } else { often };
+            let waited = self.world.wait(&step, stop, &mut self.trace);
+            if !is_served {
+                self.cost.unserved = self.cost.unserved + self.world.now().since(from);
+            }
+            self.count_events()?;
+            if waited == Waited::ToTheEnd {
+                return Ok(());
+            }
+        }
+    }
+
+    fn count_events(&mut self) -> Result<(), String> {
+        for event in self.trace.from(self.known) {
             if let EventKind::Refused(hint) = &event.kind {
                 return Err(hint.to_string());
             }
-            cost.count(begun, event.at, &event.kind);
+            self.cost.count(self.begun, event.at, &event.kind);
         }
-        known = trace.len();
-        trace.fit(0);
-        if world.now() >= begun + watch {
-            return Ok(cost);
-        }
-        let [seldom, often] = LOOKS;
-        if is_served(&world) {
-            world.run_for(seldom, &mut trace);
-        } else {
-            world.run_for(often, &mut trace);
-            cost.unserved = cost.unserved + often;
-        }
+        self.known = self.trace.len();
+        self.trace.fit(0);
+        Ok(())
     }
 }
 

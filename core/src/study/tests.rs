@@ -1,14 +1,15 @@
 //! Each study, on runs whose story is known.
 
 use super::diagram::{Diagram, Order, Sieve, Topic};
-use super::export::Format;
+use super::export::{Detail, Events, Format, TooOld};
 use super::*;
 use crate::lab::Player;
 use crate::lesson::Lesson;
 use crate::view::Moment;
 use crate::words::Span;
-use crate::world::Session;
+use crate::world::session::Budget;
 use crate::world::step::Step;
+use crate::world::{Level, Session};
 
 const FAILOVER: [&str; 4] = ["> SET user:1 <b>", "$ run 1s", "$ kill 7001", "$ run 8s"];
 
@@ -140,4 +141,27 @@ fn a_sweep_says_that_its_step_does_nothing() {
     assert!(
         sweep("0").is_err_and(|why| why.starts_with("with replicas 0: ") && why.contains("7004"))
     );
+}
+
+#[test]
+fn a_run_costs_the_same_whether_a_step_waits_or_not() {
+    let cost = |lines: &[&str]| {
+        let steps: Vec<Step> = lines.iter().map(|line| Step::parse(line).unwrap()).collect();
+        let setup = Terrain::default().setup(1).unwrap();
+        crate::explore::measure(&setup, 10, &steps, Span::from_secs(10)).unwrap()
+    };
+    let (watched, waited) = (cost(&["$ kill 7001"]), cost(&["$ kill 7001", "$ run 10s"]));
+    assert!(watched.unserved > Span::from_secs(2), "{watched:?}");
+    assert_eq!(watched, waited);
+}
+
+#[test]
+fn events_that_the_trace_has_forgotten_are_not_left_out_in_silence() {
+    let budget = Budget { trace_bytes: 100_000, ..Budget::default() };
+    let mut session = Session::with(Terrain::default().setup(1).unwrap(), Level::Full, budget);
+    session.run_for(Span::from_secs(60));
+    let from = |seconds| Events::of(&session, Span::from_secs(seconds)..=Span::MAX, Detail::All);
+    let Err(TooOld { kept_from }) = from(0) else { panic!("the first minute is not whole") };
+    assert!(from(kept_from.millis() / 1_000 - 1).is_err());
+    assert!(from(kept_from.millis() / 1_000).is_ok_and(|events| !events.text().is_empty()));
 }

@@ -113,13 +113,7 @@ fn row(quantity: &Quantity, series: &Series, greatest: f64) -> Html {
         let (left, height) = (LEFT + at as f64 * WIDTH / BARS as f64, (28 * count).div_ceil(most));
         format!("M{left} 48v-{height}h7v{height}z")
     });
-    let without = series.costs.len() - values.len();
-    let spread = Spread::of(values);
-    let said = spread
-        .iter()
-        .map(|it| quantity.expected(it))
-        .chain((without > 0).then(|| format!("none in {without} runs")));
-    let said = said.collect::<Vec<_>>().join(", ");
+    let (spread, said) = (Spread::of(values), quantity.expected(&series.costs));
     let x = |value: f64| LEFT + WIDTH * value / greatest;
     let mark = spread
         .map(|it| format!("M{} 52H{}M{} 48v8", x(it.median_from), x(it.median_to), x(it.median)));

@@ -11,8 +11,9 @@ use super::deploy::shape::Shape;
 use super::deploy::{NODES_MAX, Plan};
 use crate::lesson::Stage;
 use crate::words::Span;
+use crate::world::Session;
 
-pub use events::{Detail, Events};
+pub use events::{Detail, Events, TooOld};
 
 /// A kind of file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,13 +41,12 @@ impl Format {
     }
 
     pub(super) fn write(self, run: &Run) -> Result<String, String> {
-        let always = Span::ZERO..=Span::MAX;
         Ok(match self {
             Format::Lesson => lesson::of_run(&run.of_steps()?)?,
-            Format::Transcript => Events::of(&run.of_steps()?, always, Detail::News).transcript(),
-            Format::Mermaid => Events::of(&run.with_messages()?, always, Detail::News).mermaid(),
-            Format::JsonLines => Events::of(&run.with_messages()?, always, Detail::All).json(),
-            Format::Shiviz => Events::of(&run.with_messages()?, always, Detail::News).shiviz(),
+            Format::Transcript => all(&run.of_steps()?, Detail::News)?.transcript(),
+            Format::Mermaid => all(&run.with_messages()?, Detail::News)?.mermaid(),
+            Format::JsonLines => all(&run.with_messages()?, Detail::All)?.json(),
+            Format::Shiviz => all(&run.with_messages()?, Detail::News)?.shiviz(),
             Format::Compose(elapsed) => {
                 let mut session = run.with_facts()?;
                 session.seek(session.world().origin() + elapsed);
@@ -59,4 +59,11 @@ impl Format {
             }
         })
     }
+}
+
+/// The events of a whole run.
+fn all(session: &Session, detail: Detail) -> Result<Events<'_>, String> {
+    Events::of(session, Span::ZERO..=Span::MAX, detail).map_err(|error| {
+        format!("{error}: use a shorter run, or `hashslot events FILE --from {}`", error.kept_from)
+    })
 }

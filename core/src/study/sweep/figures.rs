@@ -57,10 +57,15 @@ impl Quantity {
         costs.iter().filter_map(self.read).collect()
     }
 
-    /// The median and its interval, such as `2.20 (2.10 to 2.30)`.
-    pub fn expected(&self, spread: &Spread) -> String {
-        let (Spread { median, median_from, median_to, .. }, digits) = (spread, self.digits);
-        format!("{median:.digits$} ({median_from:.digits$} to {median_to:.digits$})")
+    /// The median and its interval, such as `2.20 (2.10 to 2.30)`, and how many runs have no value.
+    pub fn expected(&self, costs: &[Cost]) -> String {
+        let (values, digits) = (self.of(costs), self.digits);
+        let without = costs.len() - values.len();
+        let median = Spread::of(values).map(|Spread { median, median_from, median_to, .. }| {
+            format!("{median:.digits$} ({median_from:.digits$} to {median_to:.digits$})")
+        });
+        let none = (without > 0).then(|| format!("none in {without} of {} runs", costs.len()));
+        median.into_iter().chain(none).collect::<Vec<_>>().join(", ")
     }
 }
 

@@ -29,15 +29,35 @@ pub enum Detail {
     All,
 }
 
+/// The trace has forgotten some of the wanted events.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("this run has too many events, and only those from {kept_from} on are kept")]
+pub struct TooOld {
+    /// The first whole second with all of its events.
+    pub kept_from: Span,
+}
+
 impl<'a> Events<'a> {
     /// The events in a time since the cluster has formed.
-    pub fn of(session: &'a Session, time: RangeInclusive<Span>, detail: Detail) -> Events<'a> {
+    pub fn of(
+        session: &'a Session,
+        time: RangeInclusive<Span>,
+        detail: Detail,
+    ) -> Result<Events<'a>, TooOld> {
+        let trace = session.trace();
+        if let Some(first) = trace.get(trace.start()).filter(|_| trace.start() > 0) {
+            let oldest = first.at.since(session.world().origin());
+            let kept_from = Span::from_secs(oldest.millis() / 1_000 + 1);
+            if *time.start() < kept_from {
+                return Err(TooOld { kept_from });
+            }
+        }
         let is_wanted = |event: &&Event| {
             time.contains(&event.at.since(session.world().origin()))
                 && (detail == Detail::All || is_news(event) || is_rare_message(event))
         };
-        let events = session.trace().from(0).filter(is_wanted).collect();
-        Events { session, names: Names::of(session.world()), events }
+        let events = trace.from(0).filter(is_wanted).collect();
+        Ok(Events { session, names: Names::of(session.world()), events })
     }
 
     /// A line for each event, for people.
