@@ -6,6 +6,10 @@
 //! lately stays close at hand and what is long ago is still there, a little further away. The first
 //! checkpoint stays, unless the script after it is forgotten.
 //!
+//! A clone costs as much time as some hundred events. So none is made while nobody does anything
+//! and little happens: that is played again quickly. A world that is larger than the budget has
+//! only its first checkpoint.
+//!
 //! Clones share what has not changed since. So a checkpoint weighs what was changed since the one
 //! before it: what nodes say and hold in any second, as much of the keys as clients can have
 //! touched, and each large value that is new. It is an estimate from above.
@@ -17,7 +21,10 @@ use crate::data::Keyspace;
 use crate::words::{Span, Time};
 
 /// How much time passes between two checkpoints.
-pub const INTERVAL: Span = Span::from_secs(1);
+const INTERVAL: Span = Span::from_secs(1);
+/// While nobody does anything, a checkpoint waits for so many events, but not for longer than this.
+const QUIET_EVENTS: u64 = 1_000;
+const QUIET_MAX: Span = Span::from_secs(10);
 
 /// What a key takes at most beside its value, in all trees in which it stands.
 const KEY_BYTES: u64 = 512;
@@ -25,12 +32,20 @@ const KEY_BYTES: u64 = 512;
 const ENTRY_BYTES: u64 = 32 << 10;
 /// What a node holds for a client.
 const CLIENT_BYTES: u64 = 1 << 10;
+/// What changes of all that one node holds for another one, with their connection.
+const PAIR_BYTES: u64 = 448;
+/// The rest of a node.
+const NODE_BYTES: u64 = 16 << 10;
 
 /// The checkpoints of one branch, oldest first. Branches share those before the fork.
 #[derive(Clone, Debug)]
 pub struct Checkpoints {
     list: Vec<Kept>,
+    /// When it was last decided whether to keep one.
+    looked_at: Time,
     bytes_max: u64,
+    /// Whether the budget is enough for one clone.
+    has_room: bool,
     dropped: u64,
 }
 
@@ -48,17 +63,26 @@ impl Checkpoints {
     pub fn new(first: Moment, bytes_max: u64) -> Checkpoints {
         let (at, bytes) = (first.world.now(), nodes_weight(&first));
         let list = vec![Kept { at, moment: Arc::new(first), script_bytes: 0, bytes }];
-        Checkpoints { list, bytes_max, dropped: 0 }
+        Checkpoints { list, looked_at: at, bytes_max, has_room: bytes <= bytes_max, dropped: 0 }
     }
 
-    /// When the next one is due.
+    /// When the next one may be due.
     pub fn due_at(&self) -> Time {
-        self.list.last().map_or(Time::ZERO, |kept| kept.at + INTERVAL)
+        if self.has_room { self.looked_at + INTERVAL } else { Time::MAX }
     }
 
     /// Keeps a moment, if one is due, by which the script took so much.
     pub fn keep(&mut self, moment: &Moment, script_bytes: u64) {
-        if moment.world.now() >= self.due_at() {
+        let now = moment.world.now();
+        if now < self.due_at() {
+            return;
+        }
+        self.looked_at = now;
+        let last = self.list.last().expect("the last checkpoint always stays");
+        let is_quiet = script_bytes == last.script_bytes
+            && moment.entries() == last.moment.entries()
+            && moment.world.event_count() < last.moment.world.event_count() + QUIET_EVENTS;
+        if !is_quiet || now >= last.at + QUIET_MAX {
             self.keep_now(moment, script_bytes);
         }
     }
@@ -102,7 +126,7 @@ impl Checkpoints {
     /// The same checkpoints, without those after a moment.
     pub fn up_to(&self, time: Time) -> Checkpoints {
         let kept = self.list.partition_point(|kept| kept.at <= time).max(1);
-        Checkpoints { list: self.list[..kept].to_vec(), ..*self }
+        Checkpoints { list: self.list[..kept].to_vec(), looked_at: time, ..*self }
     }
 
     #[cfg(test)]
@@ -153,5 +177,5 @@ fn large_values(moment: &Moment, before: &Moment) -> u64 {
 /// Each node's table of all nodes, and its slots.
 fn nodes_weight(moment: &Moment) -> u64 {
     let nodes = moment.world.servers().count() as u64;
-    nodes * (nodes * 256 + 16_384)
+    nodes * (nodes * PAIR_BYTES + NODE_BYTES)
 }

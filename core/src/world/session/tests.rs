@@ -139,6 +139,7 @@ fn servers_without_a_cluster_are_saved_as_such() {
 fn checkpoints_keep_to_their_budget() {
     let budget = Budget { checkpoint_bytes: 2 << 20, ..Budget::default() };
     let mut session = Session::with(setup(1), Level::Off, budget);
+    session.apply(&step("$ workload 500/s"));
     session.run_for(Span::from_secs(120));
     let kept = session.branch().checkpoints.count();
     assert!((5..25).contains(&kept), "{kept}");
@@ -147,6 +148,22 @@ fn checkpoints_keep_to_their_budget() {
     session.seek(session.world().origin() + Span::from_secs(61));
     session.run_for(Span::from_secs(59));
     assert_eq!(session.digest(), digest);
+}
+
+#[test]
+fn quiet_time_has_few_checkpoints_and_a_world_above_the_budget_has_one() {
+    let count = |checkpoint_bytes| {
+        let budget = Budget { checkpoint_bytes, ..Budget::default() };
+        let mut session = Session::with(setup(1), Level::Off, budget);
+        session.run_for(Span::from_secs(37));
+        let digest = session.digest();
+        session.run_for(Span::from_secs(63));
+        session.seek(session.world().origin() + Span::from_secs(37));
+        assert_eq!(session.digest(), digest);
+        session.branch().checkpoints.count()
+    };
+    assert!((11..20).contains(&count(128 << 20)), "{}", count(128 << 20));
+    assert_eq!(count(1 << 10), 1);
 }
 
 #[test]
