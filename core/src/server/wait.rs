@@ -57,6 +57,9 @@ pub enum Confirmed {
 impl Server {
     /// Answers those for whom enough replicas acknowledged, and runs the calls that they have.
     pub(super) fn settle_waits(&mut self) {
+        if self.blocked.is_empty() {
+            return;
+        }
         self.wake_those(|server, waiting| match waiting.awaits {
             Awaits::Acks { replicas, offset } => {
                 server.replication.acked_by(offset) as i64 >= replicas

@@ -57,6 +57,8 @@ struct Lull {
     flights: Flights,
     /// What will be under way at the end, written in full.
     late: Vec<Late>,
+    /// Room for the pings of one tick, with their delays.
+    due: Vec<(usize, u16)>,
     begins: Time,
     ends: Time,
     latency_us: u16,
@@ -263,16 +265,18 @@ impl Lull {
         if !self.tables.has_older(at, old_ms) {
             return;
         }
-        let peers = (1..count).map(|place| peer_at(&self.order, place));
-        let is_due = |&peer: &usize| {
-            self.tables.pong_ms(at, peer) < old_ms && !self.tables.is_pending(at, peer)
-        };
-        let due: Vec<usize> = peers.filter(is_due).collect();
         // First all draws: while one tie comes from memory, so do the next ones.
-        let delays: Vec<u16> = due.iter().map(|&peer| self.draw_delay(at, peer, world)).collect();
-        for (peer, delay_us) in due.into_iter().zip(delays) {
+        let mut due = std::mem::take(&mut self.due);
+        for place in 1..count {
+            let peer = peer_at(&self.order, place);
+            if self.tables.pong_ms(at, peer) < old_ms && !self.tables.is_pending(at, peer) {
+                due.push((peer, self.draw_delay(at, peer, world)));
+            }
+        }
+        for (peer, delay_us) in due.drain(..) {
             self.send(Kind::Ping, (at, peer), (now_us, delay_us), world);
         }
+        self.due = due;
     }
 
     fn draw_delay(&mut self, from: usize, to: usize, world: &mut World) -> u16 {

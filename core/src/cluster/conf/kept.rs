@@ -8,6 +8,9 @@
 use super::Saved;
 use crate::cluster::peers::{MYSELF, PeerIdx, Peers};
 
+/// For so many rows room is made at a time.
+const ROWS_AT_ONCE: usize = 8;
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct Kept {
     /// In the order of the file; those in handshake are among them.
@@ -35,7 +38,11 @@ impl Kept {
 
     /// Brings it up to date with what a node believes now.
     pub(super) fn update(&mut self, peers: &Peers) {
-        self.rows.resize(self.rows.len().max(peers.rows()), None);
+        if self.rows.len() < peers.rows() {
+            // Rows are large, and there are a million of them in a cluster of a thousand.
+            self.rows.reserve_exact(peers.rows().next_multiple_of(ROWS_AT_ONCE) - self.rows.len());
+            self.rows.resize(peers.rows(), None);
+        }
         for index in peers.aged() {
             if let Some(saved) = &mut self.rows[index.row()] {
                 saved.ping_sent_ms = peers[index].ping_sent_ms;

@@ -68,6 +68,9 @@ pub(in crate::server) fn may_replicate(
     conn: ConnId,
     command: &'static str,
 ) -> bool {
+    if !server.acl.restrains() {
+        return true;
+    }
     let call = [Bytes::from_static(command.as_bytes())];
     let lack = server.client_or_replica(conn).and_then(|client| {
         let spec = commands::find(&call, None).ok()?.spec();

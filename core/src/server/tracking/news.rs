@@ -79,6 +79,9 @@ pub(in crate::server) fn end_call(server: &mut Server) {
 
 /// Before the server sleeps (rule 2).
 pub(in crate::server) fn tell_of_prefixes(server: &mut Server) {
+    if server.tracking.prefixes.len() == 0 {
+        return;
+    }
     for (clients, keys) in server.tracking.prefixes.take() {
         for id in clients {
             let tracker = server.tracking.trackers.get(&id);

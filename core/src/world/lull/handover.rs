@@ -76,6 +76,7 @@ impl Lull {
             places,
             flights: Flights::new(),
             late: Vec::new(),
+            due: Vec::new(),
             begins,
             ends,
             latency_us,

@@ -158,13 +158,8 @@ impl Tables {
     /// Whether any pong that `at` had is older than that.
     pub fn has_older(&self, at: usize, than_ms: u32) -> bool {
         let row = &self.pong_ms[at * self.width..][..self.width];
-        let mut older = [0; STRIDE];
-        for pongs_ms in row.as_chunks::<STRIDE>().0 {
-            for place in 0..STRIDE {
-                older[place] |= u32::from(pongs_ms[place] < than_ms);
-            }
-        }
-        older != [0; STRIDE]
+        // Without an early end, the processor compares many at once.
+        row.iter().fold(false, |any, &pong_ms| any | (pong_ms < than_ms))
     }
 
     /// A word for what everybody would tell now.
@@ -174,15 +169,9 @@ impl Tables {
 
     /// Whether `to` might learn anything from what `from` has heard.
     pub fn may_teach(&self, from: usize, to: usize) -> bool {
-        let told = self.told_s[from * self.width..][..self.width].as_chunks::<STRIDE>().0;
-        let known = self.known_s[to * self.width..][..self.width].as_chunks::<STRIDE>().0;
-        let mut later = [0; STRIDE];
-        for (told, known) in told.iter().zip(known) {
-            for place in 0..STRIDE {
-                later[place] |= -i16::from(told[place] > known[place]);
-            }
-        }
-        later != [0; STRIDE]
+        let told = &self.told_s[from * self.width..][..self.width];
+        let known = &self.known_s[to * self.width..][..self.width];
+        told.iter().zip(known).fold(false, |any, (told, known)| any | (told > known))
     }
 
     /// A heartbeat arrives; `order` says whom its sender knows at which place.
