@@ -3,21 +3,58 @@
 
 const NAME_BYTES_MAX: usize = 31;
 
+/// Things by their short names, in any case.
+pub struct ByName<T> {
+    /// Each is at the place that its name asks for, or close behind. Most places are empty.
+    places: Vec<Option<(Caseless, T)>>,
+}
+
+impl<T: Copy> ByName<T> {
+    /// Of two with one name, the last one counts.
+    pub fn of(things: Vec<(&str, T)>) -> ByName<T> {
+        let mut all = ByName { places: vec![None; (things.len() * 4).next_power_of_two()] };
+        for (name, thing) in things {
+            if let Some(name) = Caseless::of(name.as_bytes()) {
+                let place = all.place(name);
+                all.places[place] = Some((name, thing));
+            }
+        }
+        all
+    }
+
+    pub fn get(&self, name: &[u8]) -> Option<T> {
+        self.places[self.place(Caseless::of(name)?)].map(|(_, thing)| thing)
+    }
+
+    /// Where a name is, or would be.
+    fn place(&self, name: Caseless) -> usize {
+        let mask = self.places.len() - 1;
+        let [first, second, ..] = name.0;
+        let mut at = ((first ^ second).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 48) as usize & mask;
+        while self.places[at].is_some_and(|(known, _)| known != name) {
+            at = (at + 1) & mask;
+        }
+        at
+    }
+}
+
 /// A short name; the same for each way to write it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Caseless([u128; 2]);
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Caseless([u64; 4]);
 
 impl Caseless {
     /// Nothing if it is longer than any name of a command is.
-    pub fn of(name: &[u8]) -> Option<Caseless> {
-        let mut lower = [0; NAME_BYTES_MAX + 1];
-        let letters = lower[..NAME_BYTES_MAX].get_mut(..name.len())?;
-        letters.copy_from_slice(name);
-        letters.make_ascii_lowercase();
+    fn of(name: &[u8]) -> Option<Caseless> {
+        if name.len() > NAME_BYTES_MAX {
+            return None;
+        }
         // What is behind the letters is no part of the name, even if it is a zero.
-        lower[NAME_BYTES_MAX] = name.len() as u8;
-        let (halves, _) = lower.as_chunks();
-        Some(Caseless([u128::from_be_bytes(halves[0]), u128::from_be_bytes(halves[1])]))
+        let mut words = [0, 0, 0, (name.len() as u64) << 56];
+        for (word, letters) in words.iter_mut().zip(name.chunks(8)) {
+            let lower = letters.iter().map(|letter| u64::from(letter.to_ascii_lowercase()));
+            *word |= lower.rev().fold(0, |word, letter| word << 8 | letter);
+        }
+        Some(Caseless(words))
     }
 }
 
@@ -27,10 +64,12 @@ mod tests {
 
     #[test]
     fn names_are_equal_in_any_case_and_only_then() {
-        assert_eq!(Caseless::of(b"GetRange"), Caseless::of(b"getrange"));
-        assert!(Caseless::of(b"get") < Caseless::of(b"getrange"));
-        assert_ne!(Caseless::of(b"sixteen_letters_a"), Caseless::of(b"sixteen_letters_b"));
-        assert_ne!(Caseless::of(b"get\0"), Caseless::of(b"get"));
-        assert_eq!(Caseless::of(&[b'x'; 32]), None);
+        let names = ["get", "getrange", "sixteen_letters_a", "sixteen_letters_b"];
+        let all = ByName::of(names.into_iter().zip(0..).collect());
+        assert_eq!((all.get(b"GET"), all.get(b"GetRange")), (Some(0), Some(1)));
+        assert_eq!(all.get(b"SIXTEEN_letters_b"), Some(3));
+        for other in [&b""[..], b"get\0", b"sixteen_letters_c", &[b'x'; 32]] {
+            assert_eq!(all.get(other), None);
+        }
     }
 }

@@ -15,7 +15,7 @@ mod time;
 mod typed;
 
 pub use by_conn::ByConn;
-pub use caseless::Caseless;
+pub use caseless::ByName;
 pub use dice::Dice;
 pub use digest::Digest;
 pub use document::{Document, Form, Unreadable};

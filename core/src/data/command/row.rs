@@ -13,7 +13,7 @@ use crate::data::string::{self, float, lcs, range, set};
 use crate::data::{Args, Context, Keyspace, Outcome};
 use crate::data::{bitmap, expire, geo, hash, hyperloglog, keys, list, object, rename, server};
 use crate::data::{set as sets, sort, stream, zset};
-use crate::words::{Caseless, Few};
+use crate::words::ByName;
 
 /// One command. Everything that describes it is in its [`Spec`], to which a row dereferences.
 #[derive(Debug)]
@@ -128,10 +128,9 @@ pub fn row(name: &[u8]) -> Option<&'static Row> {
     if name.contains(&b'|') {
         return None;
     }
-    static BY_NAME: LazyLock<Few<Caseless, &'static Row>> = LazyLock::new(|| {
-        rows().filter_map(|row| Some((Caseless::of(row.name.as_bytes())?, row))).collect()
-    });
-    BY_NAME.get(&Caseless::of(name)?).copied()
+    static BY_NAME: LazyLock<ByName<&'static Row>> =
+        LazyLock::new(|| ByName::of(rows().map(|row| (row.name, row)).collect()));
+    BY_NAME.get(name)
 }
 
 #[cfg(test)]

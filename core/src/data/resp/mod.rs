@@ -130,6 +130,10 @@ pub(in crate::data) fn push_head(out: &mut BytesMut, kind: char, len: usize) {
     if len < 10 {
         return out.extend_from_slice(&[kind as u8, b'0' + len as u8, b'\r', b'\n']);
     }
+    if len < 100 {
+        let [tens, ones] = [len / 10, len % 10].map(|digit| b'0' + digit as u8);
+        return out.extend_from_slice(&[kind as u8, tens, ones, b'\r', b'\n']);
+    }
     let mut head = [b'0'; BYTES_MAX];
     (head[BYTES_MAX - 2], head[BYTES_MAX - 1]) = (b'\r', b'\n');
     let (mut rest, mut at) = (len, BYTES_MAX - 3);

@@ -12,17 +12,36 @@ use crate::words::Digest;
 /// their bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Named<T> {
-    digest: u64,
+    sign: Sign,
     entry: (Bytes, T),
+}
+
+/// What tells a name from others. A digest takes in eight bytes at a time, and each step can be
+/// undone. So two names of one length, up to [`Sign::EXACT_BYTES`], are equal if their signs are.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Sign {
+    digest: u64,
+    /// The first eight bytes, if there are so many.
+    head: [u8; 8],
+}
+
+impl Sign {
+    const EXACT_BYTES: usize = 16;
+
+    fn of(name: &[u8]) -> Sign {
+        let mut digest = Digest::new();
+        digest.bytes(name);
+        Sign { digest: digest.value(), head: name.first_chunk().copied().unwrap_or_default() }
+    }
 }
 
 impl<T> Named<T> {
     pub fn new(name: Bytes, thing: T) -> Named<T> {
-        Named { digest: digest_of(&name), entry: (name, thing) }
+        Named { sign: Sign::of(&name), entry: (name, thing) }
     }
 
     pub fn digest(&self) -> u64 {
-        self.digest
+        self.sign.digest
     }
 
     pub fn name(&self) -> &Bytes {
@@ -44,60 +63,88 @@ impl<T> Named<T> {
         (name, thing)
     }
 
-    /// How it stands to a name with this digest.
-    fn order(&self, digest: u64, name: &[u8]) -> Ordering {
-        self.digest.cmp(&digest).then_with(|| self.name()[..].cmp(name))
+    /// How it stands to a name with this sign.
+    fn order(&self, sign: Sign, name: &[u8]) -> Ordering {
+        self.sign.digest.cmp(&sign.digest).then_with(|| {
+            let is_short = name.len() == self.name().len() && name.len() <= Sign::EXACT_BYTES;
+            if is_short && sign == self.sign { Ordering::Equal } else { self.name()[..].cmp(name) }
+        })
     }
 }
 
 impl<T: Clone> Item for Named<T> {
     fn rank(&self) -> u64 {
-        self.digest
+        self.sign.digest
     }
 }
 
 /// Puts things in the order of a table.
 pub fn sort<T: Clone>(things: &mut Vec<Named<T>>) {
-    crate::words::sort_by(things, |one, other| one.order(other.digest, other.name()));
+    crate::words::sort_by(things, |one, other| one.order(other.sign, other.name()));
 }
 
 impl<T> Sequence<Named<T>> {
     /// What has a name in a table.
     pub fn named(&self, name: &[u8]) -> Option<&Named<T>> {
-        let digest = digest_of(name);
-        self.find_rank(digest, |known| known.order(digest, name))
+        let sign = Sign::of(name);
+        self.find_rank(sign.digest, |known| known.order(sign, name))
     }
 
     /// Where a name is if the names are in no order; or else how many there are.
     pub fn find_anywhere(&self, name: &[u8]) -> Result<usize, usize> {
-        let digest = digest_of(name);
-        let is_found = |known: &Named<T>| known.digest == digest && known.name() == name;
-        self.iter().position(is_found).ok_or(self.len())
+        let sign = Sign::of(name);
+        self.iter().position(|known| known.order(sign, name).is_eq()).ok_or(self.len())
     }
 }
 
 impl<T: Clone> Sequence<Named<T>> {
     /// What has a name in a table, to be changed.
     pub fn named_mut(&mut self, name: &[u8]) -> Option<&mut Named<T>> {
-        let digest = digest_of(name);
-        self.find_rank_mut(digest, |known| known.order(digest, name))
+        let sign = Sign::of(name);
+        self.find_rank_mut(sign.digest, |known| known.order(sign, name))
     }
 
     /// Takes what has a name out of a table.
     pub fn take(&mut self, name: &[u8]) -> Option<Named<T>> {
-        let digest = digest_of(name);
-        self.take_rank(digest, |known| known.order(digest, name))
+        let sign = Sign::of(name);
+        self.take_rank(sign.digest, |known| known.order(sign, name))
     }
 
     /// Puts what has a new name into a table.
     pub fn put(&mut self, named: Named<T>) {
-        let (digest, name) = (named.digest, named.name().clone());
-        self.put_rank(named, |known| known.order(digest, &name));
+        let (sign, name) = (named.sign, named.name().clone());
+        self.put_rank(named, |known| known.order(sign, &name));
     }
 }
 
-fn digest_of(name: &[u8]) -> u64 {
-    let mut digest = Digest::new();
-    digest.bytes(name);
-    digest.value()
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// What the digest of a name of this length is after these bytes of it.
+    fn state(len: usize, words: &[[u8; 8]]) -> u64 {
+        let step =
+            |state: u64, word: u64| (state ^ word).wrapping_mul(0x100_0000_01b3).rotate_left(29);
+        let words = words.iter().map(|&word| u64::from_le_bytes(word));
+        words.fold(step(0xcbf2_9ce4_8422_2325, len as u64), step)
+    }
+
+    #[test]
+    fn names_with_the_same_digest_are_told_apart() {
+        let pairs: [[&[[u8; 8]]; 2]; 2] = [
+            [&[*b"one name"], &[*b"another "]],
+            [&[*b"the same", *b"one name"], &[*b"the same", *b"another "]],
+        ];
+        for pair in pairs {
+            // The last word takes back all that came before it.
+            let [one, other] = pair.map(|words| {
+                let last = state(8 * words.len() + 8, words).to_le_bytes();
+                Bytes::from([words.concat(), last.to_vec()].concat())
+            });
+            assert_eq!(Sign::of(&one).digest, Sign::of(&other).digest);
+            let mut table = Sequence::default();
+            table.put(Named::new(one.clone(), ()));
+            assert!(table.named(&one).is_some() && table.named(&other).is_none());
+        }
+    }
 }

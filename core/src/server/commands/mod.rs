@@ -28,7 +28,7 @@ use crate::server::mode::Mode;
 use crate::server::{
     debug, info, login, migrate, monitor, persistence, replication, script, transaction, wait,
 };
-use crate::words::{Caseless, ConnId, Few};
+use crate::words::{ByName, ConnId};
 use family::{FAMILIES, Family};
 
 /// One command of a server.
@@ -151,12 +151,10 @@ pub(in crate::server) fn find(args: &[Bytes], mode: Option<&dyn Mode>) -> Result
     if let Some(family) = family(name) {
         return family.find(args, mode);
     }
-    static BY_NAME: LazyLock<Few<Caseless, &'static ServerRow>> = LazyLock::new(|| {
-        let rows = TABLES.iter().copied().flatten();
-        rows.filter_map(|row| Some((Caseless::of(row.spec.name.as_bytes())?, row))).collect()
+    static BY_NAME: LazyLock<ByName<&'static ServerRow>> = LazyLock::new(|| {
+        ByName::of(TABLES.iter().copied().flatten().map(|row| (row.spec.name, row)).collect())
     });
-    let row = Caseless::of(name).and_then(|name| BY_NAME.get(&name));
-    row.map(|row| Command::Server(row)).ok_or_else(|| data::unknown_command(args))
+    BY_NAME.get(name).map(Command::Server).ok_or_else(|| data::unknown_command(args))
 }
 
 /// The command with subcommands that has this name, in any case.
