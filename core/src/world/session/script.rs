@@ -54,7 +54,8 @@ impl Entry {
 
 /// Copies the small pieces of what was sent into one, of which each entry has its part.
 fn pack(entries: &mut [Entry]) {
-    let mut whole = BytesMut::new();
+    let len = entries.iter_mut().filter_map(small_piece).map(|bytes| bytes.len()).sum();
+    let mut whole = BytesMut::with_capacity(len);
     for bytes in entries.iter_mut().filter_map(small_piece) {
         whole.extend_from_slice(bytes);
     }
