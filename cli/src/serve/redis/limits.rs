@@ -20,8 +20,6 @@ pub const UNDER_WAY_BYTES_MAX: u64 = 4 << 20;
 pub const INPUT_BYTES_MAX: u64 = 256 << 20;
 /// How much is read from a socket at once, and becomes one input.
 pub const READ_BYTES: usize = 64 << 10;
-/// Reads of one peer before the others have their turn.
-pub const READS_IN_A_ROW: usize = 8;
 /// How many connections the kernel keeps for us until they are accepted.
 pub const BACKLOG: u32 = 1_024;
 /// A peer that is gone without a word is noticed after this long: as `tcp-keepalive` of Redis.

@@ -1,9 +1,10 @@
 //! A peer: one real client on one socket.
 //!
 //! It is a hand-written future, because this is where the time goes: each turn writes what waits,
-//! then reads once and hands that to the hub, which answers into the mailbox at once; so a question
-//! and its answer cost one wake-up, one read and one write. All peers share one buffer to read
-//! into, so that ten thousand idle ones need none.
+//! then reads once and hands that to the hub, which answers into the mailbox at once. The answer
+//! leaves in the next turn, after the other peers have read, as in Redis. So answers leave in a
+//! row, and a program with many connections is woken once for all of them. All peers share one
+//! buffer to read into, so that ten thousand idle ones need none.
 //!
 //! While the clock stands nothing is read: the client waits, as before a process that was stopped.
 
@@ -22,7 +23,6 @@ use hashslot_core::world::step::Port;
 use tokio::io::ReadBuf;
 
 use super::hub::Hub;
-use super::limits::READS_IN_A_ROW;
 use super::mailbox::{Line, Mailbox, Reading};
 use super::wire::Wire;
 
@@ -57,7 +57,7 @@ impl Peer {
     /// Does what can be done now. Ready when the connection is over.
     fn turn(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         ready!(self.wire.greet(context))?;
-        for _ in 0..READS_IN_A_ROW {
+        loop {
             let is_sent = self.write(context)?.is_ready();
             match self.mailbox.line() {
                 Line::Refused | Line::Overflown => return Poll::Ready(self.reset()),
@@ -75,7 +75,7 @@ impl Peer {
                 Line::Up if self.mailbox.reading() == Reading::Held => return Poll::Pending,
                 Line::Up if !self.hub.borrow().is_flowing() => return Poll::Pending,
                 Line::Up => match self.read(context)? {
-                    Poll::Ready(true) => {}
+                    Poll::Ready(true) => break,
                     Poll::Ready(false) => return Poll::Ready(Ok(())),
                     Poll::Pending => return Poll::Pending,
                 },
