@@ -24,7 +24,7 @@ const fn size(nodes: u16, node_timeout_ms: u64, run_s: u64) -> Size {
     Size { nodes, node_timeout_ms, run: Span::from_secs(run_s) }
 }
 
-const SIX: Size = size(6, 2_000, 600);
+const SIX: Size = size(6, 2_000, 6_000);
 const HUNDRED: Size = size(100, 2_000, 60);
 const HUNDRED_SLOW: Size = size(100, 15_000, 60);
 const THOUSAND: Size = size(1_000, 15_000, 15);
