@@ -51,24 +51,28 @@ fn make_site(root: &Path, out: &Path) -> io::Result<PathBuf> {
     if site.is_dir() {
         return Ok(site);
     }
-    for step in [&[".ci/setup", "build"][..], &[".ci/site"]] {
-        let mut command = Command::new("bash");
-        command.args(step).current_dir(root);
-        // These are for this crate, on this machine.
-        for name in ["CARGO_ENCODED_RUSTFLAGS", "CARGO_TARGET_DIR", "CARGO_BUILD_TARGET"] {
-            command.env_remove(name);
-        }
-        if !command.status().is_ok_and(|status| status.success()) {
-            let help = "it needs bash and rustup; else install a packaged hashslot";
-            return Err(io::Error::other(format!("the page could not be built: {help}")));
-        }
+    let cargo = variable("CARGO");
+    let steps = [
+        &["rustup", "target", "add", "wasm32-unknown-unknown"][..],
+        &[&cargo, "run", "--quiet", "--locked", "--package", "xtask", "--", "site"],
+    ];
+    // Without rustup the target may be there all the same, so only the last step must succeed.
+    let succeeded = steps.map(|step| {
+        let mut command = Command::new(step[0]);
+        command.args(&step[1..]).current_dir(root).env("CARGO_TARGET_DIR", root.join("target"));
+        // These are meant for this crate.
+        command.env_remove("CARGO_ENCODED_RUSTFLAGS").env_remove("CARGO_BUILD_TARGET");
+        command.status().is_ok_and(|status| status.success())
+    });
+    if !succeeded[1] {
+        let help = "it needs the Rust target wasm32-unknown-unknown";
+        return Err(io::Error::other(format!("the page could not be built: {help}")));
     }
     fs::create_dir_all(&site)?;
     for path in files(&root.join("target/site"))? {
         fs::copy(&path, site.join(path.file_name().unwrap_or_default()))?;
     }
     fs::remove_dir_all(root.join("target"))?;
-    fs::remove_dir_all(root.join(".tools"))?;
     Ok(site)
 }
 
@@ -103,11 +107,11 @@ fn is_for_others() -> bool {
 }
 
 fn brotli(plain: &[u8]) -> io::Result<Vec<u8>> {
-    let quality = if is_for_others() { 11 } else { 1 };
+    let quality = if is_for_others() { 11 } else { 2 };
     let mut packed = Vec::new();
     let settings = brotli::enc::BrotliEncoderParams {
         quality,
-        lgwin: 22,
+        lgwin: 24,
         size_hint: plain.len(),
         ..Default::default()
     };

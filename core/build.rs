@@ -4,7 +4,7 @@
 //! folder, so there they are in `texts`, under the same paths (`.ci/package`).
 //!
 //! A page that is opened needs one lesson, not all of them. So the program that runs in a browser
-//! knows only what their front matter says; `.ci/site` lays the texts beside it.
+//! knows only what their front matter says; `cargo xtask site` lays the texts beside it.
 //!
 //! Written: `today.rs` and `earlier.rs` in `OUT_DIR`, slices of `Shelf` (see `src/lab/shelf.rs`).
 
@@ -23,18 +23,20 @@ fn main() -> io::Result<()> {
     let root = if packaged.is_dir() { packaged } else { here.join("..") };
     let out = PathBuf::from(variable("OUT_DIR"));
 
-    let today = rows(&root.join("docs/lessons/en"), "")?;
+    let mut known = Vec::new();
+    let today = rows(&root.join("docs/lessons/en"), "", &mut known)?;
     fs::write(out.join("today.rs"), format!("&[{today}]"))?;
     let mut earlier = String::new();
     for release in entries(&root.join("tests/released"))?.iter().filter(|path| path.is_dir()) {
         let name = release.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        earlier.push_str(&rows(&release.join("lessons"), &format!("{name}-"))?);
+        earlier.push_str(&rows(&release.join("lessons"), &format!("{name}-"), &mut known)?);
     }
     fs::write(out.join("earlier.rs"), format!("&[{earlier}]"))
 }
 
 /// The lessons of a folder, which lie beside the page under their names with `lead` before them.
-fn rows(folder: &Path, lead: &str) -> io::Result<String> {
+/// Skips the texts in `known`, and adds the others to it.
+fn rows(folder: &Path, lead: &str, known: &mut Vec<String>) -> io::Result<String> {
     println!("cargo::rerun-if-changed={}", folder.display());
     let mut rows = String::new();
     for path in entries(folder)? {
@@ -48,6 +50,10 @@ fn rows(folder: &Path, lead: &str) -> io::Result<String> {
             continue;
         }
         let text = fs::read_to_string(&path)?;
+        if known.contains(&text) {
+            continue;
+        }
+        known.push(text.clone());
         let source = match &variable("CARGO_CFG_TARGET_ARCH")[..] {
             "wasm32" => "\"\"".to_owned(),
             _ => format!("include_str!({path:?})"),

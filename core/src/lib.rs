@@ -5,10 +5,8 @@
 //! lab < study`.
 //! No clock, socket, thread, file or ambient randomness: time and dice come in, effects go out.
 
-// A small build leaves much unused.
-#![cfg_attr(not(feature = "whole"), allow(dead_code))]
-
 mod cluster;
+mod compat;
 pub mod data;
 pub mod explore;
 pub mod lab;
@@ -17,7 +15,6 @@ pub mod node;
 mod port;
 mod sentinel;
 mod server;
-#[cfg(feature = "whole")]
 pub mod study;
 pub mod view;
 pub mod words;

@@ -4,6 +4,7 @@
 //! can be read by itself. There are two labs, one for each of the page's [`Worlds`]; the parts are
 //! given that of the world which is shown, and know nothing of the other one.
 
+use web_sys::Element;
 use yew::prelude::*;
 
 use crate::asker::Asker;
@@ -33,6 +34,8 @@ pub struct Props {
     pub offer: Offer,
     /// What is to be said of the page itself.
     pub notice: Option<&'static str>,
+    /// The first paragraphs of the lesson, which `intro.js` showed while the module loaded.
+    pub intro: Option<Element>,
 }
 
 /// The page.
@@ -82,7 +85,7 @@ pub fn App(props: &Props) -> Html {
         { notice }
         <div {class}>
             <ContextProvider<Asker> context={asker.clone()} key={worlds.shown.name()}>
-                { parts(model, &here, &worlds) }
+                { parts(model, &here, &worlds, props.intro.clone()) }
             </ContextProvider<Asker>>
             { terminal(World::Page, &here, &page) }
             { terminal(World::Served, &there, &server) }
@@ -92,7 +95,7 @@ pub fn App(props: &Props) -> Html {
 }
 
 /// All parts but the terminals, of the world that is shown.
-fn parts(model: &Model, here: &Model, worlds: &Worlds) -> Html {
+fn parts(model: &Model, here: &Model, worlds: &Worlds, intro: Option<Element>) -> Html {
     let shown = model.shown.as_ref();
     let column = match worlds.shown {
         World::Page => html! {
@@ -100,7 +103,7 @@ fn parts(model: &Model, here: &Model, worlds: &Worlds) -> Html {
                 lessons={model.lessons.clone()} state={shown.map(|it| it.lesson.clone())}
                 behind={model.behind()}
                 trouble={model.trouble.clone()} arrival={model.arrival.clone()}
-                is_presenting={model.desk.is_presenting} />
+                is_presenting={model.desk.is_presenting} {intro} />
         },
         World::Served => html! {
             <ServedColumn shown={model.shown.clone()} redirects={model.redirects.clone()}
@@ -174,12 +177,7 @@ fn use_reading(model: &UseReducerHandle<Model>, asker: &Asker) {
 /// the lesson would stand.
 fn said_trouble(model: &Model) -> Option<AttrValue> {
     match &model.trouble {
-        Some(Trouble::Lost(why)) => Some(
-            format!(
-                "The simulation has stopped. Reload the page to start again. The error was: {why}"
-            )
-            .into(),
-        ),
+        Some(Trouble::Lost) => Some("The simulation has stopped.".into()),
         // What was refused then was refused for this reason.
         _ if model.far_end.is_away() => Some(AWAY.into()),
         Some(Trouble::Refused(hint)) if model.lesson.is_some() => Some(hint.clone()),

@@ -4,8 +4,8 @@
 //! plain data that came back.
 
 pub use hashslot_core::lab::{
-    Answer, Arrow, Ask, Clock, Exchanged, LINK_LEAD, Lab, Lane, LessonState, Live, Mark, Outgrown,
-    Pause, Reason, Request, Response, Served, Shelved, Shown, Watched, mended_address,
+    Answer, Arrow, Ask, Clock, Exchanged, LINK_LEAD, Lab, Lane, LessonState, Live, Mark, Pause,
+    Reason, Request, Response, Served, Shelved, Shown, Watched, mended_address,
 };
 pub use hashslot_core::lesson::{Lesson, RunnerAsk};
 pub use hashslot_core::view::Redirected;

@@ -142,7 +142,7 @@ const REDIRECTS_MAX: usize = 8;
 #[derive(Clone, PartialEq)]
 pub enum Trouble {
     /// The worker is gone; nothing can be asked any more.
-    Lost(AttrValue),
+    Lost,
     /// Something could not be done; all else goes on.
     Refused(AttrValue),
     /// The lesson has mistakes, each as it is printed.
@@ -248,9 +248,7 @@ impl Model {
             Fate::Up => self.far_end = FarEnd::Here,
             Fate::Forming(how_far) => self.forming = Some(how_far.into()),
             Fate::Away { retry_s } => self.far_end = FarEnd::Away { retry_s },
-            // The first words of trouble say what it was.
-            Fate::Broken(_) if matches!(self.trouble, Some(Trouble::Lost(_))) => {}
-            Fate::Broken(why) => self.trouble = Some(Trouble::Lost(why.into())),
+            Fate::Broken => self.trouble = Some(Trouble::Lost),
         }
     }
 
@@ -268,7 +266,7 @@ impl Model {
     fn hear(&mut self, answer: Answer) {
         self.is_looking = false;
         self.forming = None;
-        if !matches!(self.trouble, Some(Trouble::Lost(_))) {
+        if !matches!(self.trouble, Some(Trouble::Lost)) {
             self.trouble = None;
         }
         match answer {

@@ -1,6 +1,5 @@
-//! A cluster to be timed: what `make bench` runs in a worker of its own, in a real browser.
-//!
-//! Nothing on the page calls it. The clock is the worker's `performance.now()`, around these calls.
+//! Direct access to a session, for `make bench` and for the test that compares the digests of this
+//! module with the native ones. Nothing on the page calls it.
 
 use hashslot_core::words::{Span, Time};
 use hashslot_core::world::Level;
@@ -28,6 +27,11 @@ impl Trial {
     pub fn large(nodes: u16) -> Trial {
         let setup = Setup { masters: nodes / 2, ..Setup::default() };
         Trial { session: Session::with(setup, Level::Facts, Budget::default()) }
+    }
+
+    /// Plays a saved run to its end. Throws unless it ends with the digest that the text states.
+    pub fn load(saved: &str) -> Result<Trial, String> {
+        Session::load(saved).map(|session| Trial { session }).map_err(|error| error.to_string())
     }
 
     /// Does a line as a lesson writes it, such as `$ workload 50/s`.

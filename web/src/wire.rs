@@ -22,9 +22,6 @@ pub enum FromWorker {
     Answers(Vec<Response>),
     /// How far a cluster is that has to form before it can answer, in a sentence.
     Forming(String),
-    /// Only the whole build can answer. It has to open this first, if anything, and is then asked
-    /// again all that was not answered.
-    Outgrown(Option<String>),
     /// It met a bug of ours and is gone; the sentence says which.
     Crashed(String),
 }

@@ -16,7 +16,7 @@ use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
 use hashslot_core::world::forming::{self, Forming};
 
-use crate::lab::{Lab, Outgrown};
+use crate::lab::Lab;
 use crate::texts;
 use crate::wire::{self, FromWorker};
 
@@ -36,10 +36,7 @@ pub fn start() {
     EventListener::new(&scope(), "message", move |event| {
         let event: &MessageEvent = event.unchecked_ref();
         HEARD_AT.set(js_sys::Date::now());
-        post(&match lab.borrow_mut().handle_or_outgrow(wire::decode(&event.data())) {
-            Ok(answers) => FromWorker::Answers(answers),
-            Err(Outgrown(before)) => FromWorker::Outgrown(before),
-        });
+        post(&FromWorker::Answers(lab.borrow_mut().handle(wire::decode(&event.data()))));
     })
     .forget();
     post(&FromWorker::Ready);

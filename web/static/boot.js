@@ -1,6 +1,5 @@
-// Says what is wrong if the page cannot start. It is a script of the old kind, which runs where
-// modules are not even loaded: in a frame that keeps the page away from its own files. As all files
-// do, it names its build: BUILD_OF_THE_SITE.
+// Reports a page that cannot start, and a crash after the start. This is a classic script, so it
+// also runs in a sandboxed frame that cannot load modules. Build: BUILD_OF_THE_SITE.
 const TROUBLE =
   "The lab could not start: a part of it is missing. Its server may be gone, or may have changed " +
   "to another version just now. Reload the page; if that does not help, try a current version of " +
@@ -25,10 +24,28 @@ function cameAgain() {
   }
 }
 
+// Called by web/src/crash.rs. The first report names the cause; later ones are its consequences.
+function reportCrash(error) {
+  if (document.querySelector("#crash")) return;
+  const report = document.querySelector("#crashed").content.cloneNode(true);
+  report.querySelector("pre").textContent = error;
+  report.querySelector("button").addEventListener("click", () => location.reload());
+  // An open modal dialog would make the report inert.
+  for (const dialog of document.querySelectorAll("dialog[open]")) dialog.remove();
+  document.body.prepend(report);
+  document.querySelector("#crash button").focus();
+}
+
+// Traps, such as a stack overflow or failed allocation, do not pass through the panic hook.
+function reportTrap(error) {
+  const isOurs = /hashslot(\.js|_bg\.wasm)/.test(error?.stack);
+  if (isOurs || error instanceof WebAssembly.RuntimeError) reportCrash(String(error));
+}
+
 function onTrouble(event) {
-  const boot = document.querySelector(".boot");
+  const boot = document.querySelector("#app .boot");
+  if (!boot && document.querySelector("#app")) return reportTrap(event.error ?? event.reason);
   const isPart = event.target === window || event.target.matches("script, [rel=stylesheet]");
-  // What goes wrong later is said by the page itself.
   if (!boot || !isPart || isLeaving) return;
   const isSandboxed = origin === "null";
   // Between two versions of the server it is enough to come again.

@@ -1,16 +1,17 @@
 // The page's side of the one wasm file. The compiled module is handed to the worker as it is, so
 // that nothing is downloaded or compiled twice. If anything fails here, boot.js says so.
 import init, { isOfBuild, start_page } from "./hashslot.js?BUILD_OF_THE_SITE";
+import { showIntro } from "./intro.js?BUILD_OF_THE_SITE";
 
 const { build, kept } = document.documentElement.dataset;
 const PATIENCE_MS = 5000;
 
-// Whether a lesson was open in this browser before.
-function hasLast() {
+// The lesson that was open last in this browser, or null.
+function lastLesson() {
   try {
-    return localStorage.getItem("hashslot last") !== null;
+    return localStorage.getItem("hashslot last");
   } catch {
-    return false;
+    return null;
   }
 }
 
@@ -22,26 +23,16 @@ async function offer() {
   try {
     const answer = await fetch("worlds.json", { signal: AbortSignal.timeout(PATIENCE_MS) });
     const { served, written, first } = await answer.json();
-    if (first && !location.hash && !hasLast()) history.replaceState(null, "", `#${first}`);
+    if (first && !location.hash && !lastLesson()) history.replaceState(null, "", `#${first}`);
     return served ? "cluster" : written ? "lesson" : "page";
   } catch {
     return "page";
   }
 }
 
-// The button Study calls this.
-globalThis.openStudy = async (run, hint, elapsed, tell) => {
-  const button = document.getElementById("study");
-  button.ariaBusy = "true";
-  try {
-    await (await import("./study.js?BUILD_OF_THE_SITE")).open(run, hint, elapsed, tell);
-  } catch {
-    tell("Study cannot be loaded now: check the network, and reload the page.");
-  }
-  button.ariaBusy = null;
-};
-
 const offered = offer();
+// The lab starts without an intro, too.
+showIntro(offered, lastLesson()).catch(() => {});
 await init({ module_or_path: fetch("hashslot_bg.wasm?BUILD_OF_THE_SITE") });
 if (build !== "BUILD_OF_THE_SITE" || !isOfBuild(build)) throw new Error("files of two builds");
 start_page(await offered);

@@ -5,10 +5,10 @@ const BUILD = "BUILD_OF_THE_SITE";
 const NAME = `hashslot ${BUILD}`;
 // The first version of this helper kept whatever was asked for, under this name.
 const FIRST = "hashslot";
-const SCRIPTS = ["boot.js", "page.js", "worker.js", "hashslot.js"];
-const PARTS = ["favicon.svg", "lab.css", "hashslot_bg.wasm", ...SCRIPTS];
+const SCRIPTS = ["boot.js", "page.js", "intro.js", "worker.js", "study.js", "hashslot.js"];
+const PARTS = ["favicon.svg", "lab.css", "intros.json", "hashslot_bg.wasm", ...SCRIPTS];
 // These are kept once they were needed.
-const SELDOM = ["whole.js", "whole_bg.wasm", "study.js", "study.css", "lessons.js"];
+const SELDOM = ["lessons.js"];
 const LIST = "lessons.html";
 const FILES = ["./", ...PARTS.map((part) => `${part}?${BUILD}`)];
 // The page asks for a lesson by its checksum, and refuses the text of another build.

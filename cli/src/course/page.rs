@@ -104,7 +104,7 @@ mod tests {
     use super::*;
     use crate::course::Text;
 
-    /// Stands for the build in the files from which `.ci/site` makes the site.
+    /// Stands for the build in the files from which `cargo xtask site` makes the site.
     const BUILD: &str = "BUILD_OF_THE_SITE";
 
     #[test]

@@ -65,6 +65,8 @@ pub use lesson::play;
 pub use log::{LogLine, Stamp};
 pub use names::Names;
 pub use nodes::{Afterwards, NODES_CONF, Nodes, Options, Persistence, Verdict};
+#[doc(hidden)]
+pub use process::{LOG, Process};
 pub use processes::Processes;
 pub use program::Program;
 pub use roll::{Roll, Standing};

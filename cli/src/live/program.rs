@@ -67,6 +67,12 @@ impl Program {
         }
     }
 
+    #[deprecated(note = "use `Version::includes`")]
+    #[doc(hidden)]
+    pub fn is_compared(&self) -> bool {
+        Version::default().includes(&self.version)
+    }
+
     /// Whether a stage can be made of it.
     pub fn must_form_a_stage(&self) -> Result<(), Trouble> {
         must_form_a_stage(&self.version).map_err(|trouble| {

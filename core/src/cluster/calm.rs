@@ -12,7 +12,6 @@ use std::sync::Arc;
 use super::Member;
 use super::links::{Link, LinkState};
 use super::peers::{Flags, MYSELF, PeerIdx};
-use crate::data::IS_WHOLE;
 use crate::port::bus::{Header, Health, Manual};
 use crate::server::Server;
 use crate::words::{Addr, ConnId};
@@ -62,7 +61,7 @@ impl Member {
             && self.peers.indices().iter().all(is_well)
             && (self.is_master() || follows && !self.has_orphans())
             && self.manual.is_none()
-            && !(IS_WHOLE && self.jobs.are_busy())
+            && !self.jobs.are_busy()
             && self.deaf_to.is_none()
             && server.profile().broken.is_none()
             && server.config().announce_hostname.is_empty()

@@ -21,7 +21,7 @@ use super::Member;
 use super::commands::{MemberRow, Replied, find_node, shows, spec};
 use super::peers::{MYSELF, OpenSlots, PeerIdx};
 use super::report;
-use crate::data::{Flags, IS_WHOLE, Reply, Role, Spec};
+use crate::data::{Flags, Reply, Role, Spec};
 use crate::port::bus::Header;
 use crate::port::fact::{Fact, ResetKind};
 use crate::port::notice::Notice;
@@ -135,8 +135,7 @@ impl Member {
 
     /// Forgets whom another node was told to forget, but neither itself nor its master.
     pub(super) fn forget_with(&mut self, header: &Header, server: &mut Server) {
-        let news = if IS_WHOLE { &header.forgotten[..] } else { &[] };
-        for &(id, until_s) in news {
+        for &(id, until_s) in header.forgotten.iter() {
             let is_over = until_s < server.now().seconds();
             let found = self.peers.find(id).filter(|_| !is_over);
             let is_needed =

@@ -53,22 +53,22 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::data::{IS_WHOLE, Reply, Role as Part, Spec};
+use crate::data::{Reply, Role as Part, Spec};
 use crate::port::bus::{Body, Header, Kind, Publication};
 use crate::port::fact::{Fact, ReplicaReason};
 use crate::server::{Additions, Asked, Heard, Mode, Profile, Reach, Server};
 use crate::words::{Addr, ConnId, NodeId};
 
-pub use calm::{Exchanged, Round};
+pub use calm::{Exchanged, Round, Times};
 pub use commands::{specs, specs_of};
 pub use conf::{Beginning, Corrupt, Durable};
+pub use epoch::Epochs;
 pub use gossip::{Drawn, draw_told};
 pub use peers::{Open, PeerIdx};
 pub use tick::draw_oldest;
 pub use view::{Belief, Linked, Opinion, Role};
 
 use election::Election;
-use epoch::Epochs;
 use links::Links;
 use manual_failover::ManualFailover;
 use membership::Blacklist;
@@ -249,7 +249,7 @@ impl Mode for Member {
     }
 
     fn additions(&self) -> Additions {
-        if IS_WHOLE { self.profile.additions } else { Additions::NONE }
+        self.profile.additions
     }
 
     fn commands(&self) -> Vec<&'static Spec> {
@@ -279,9 +279,7 @@ impl Mode for Member {
     }
 
     fn hear_taker(&mut self, server: &mut Server, conn: ConnId, heard: Heard) {
-        if IS_WHOLE {
-            Member::hear_taker(self, conn, heard, server);
-        }
+        Member::hear_taker(self, conn, heard, server);
     }
 
     fn debug(&mut self, server: &mut Server, client: ConnId, args: &[Bytes]) -> Option<Reply> {

@@ -173,7 +173,7 @@ impl Member {
                 Some(owner) if owner == sender => {
                     self.slots.unclaimed.remove(slot);
                 }
-                Some(_) | None if self.open.importing.contains(&slot) && !marks_follow => {}
+                Some(_) | None if self.open.importing.contains_key(&slot) && !marks_follow => {}
                 owner if self.gives_way(slot, owner, epoch, server) => {
                     taken.push(Taken { slot, from: owner });
                     if marks_follow {

@@ -83,7 +83,7 @@ impl Member {
             return Err(Reply::error("CLUSTERDOWN The cluster is down"));
         }
         let slot = slot_of_key(key);
-        if self.open.importing.contains(&slot) {
+        if self.open.importing.contains_key(&slot) {
             return Ok(());
         }
         let Some(owner) = self.slots.owner(slot) else {
@@ -138,7 +138,7 @@ impl Member {
         }
         let is_own = self.peers.shard_master(MYSELF) == Some(owner);
         let migrating = self.open.migrating.get(&slot).filter(|_| is_own);
-        if migrating.is_none() && !self.open.importing.contains(&slot) {
+        if migrating.is_none() && !self.open.importing.contains_key(&slot) {
             return Ok(false);
         }
         if command.flags.contains(Flags::MOVES_KEYS) && self.is_master() {

@@ -24,7 +24,7 @@ use bytes::Bytes;
 use super::Member;
 use super::commands::{MemberRow, Replied, find_node, find_or, parse_slot, spec};
 use super::peers::{MYSELF, PeerIdx};
-use crate::data::{IS_WHOLE, Reply};
+use crate::data::Reply;
 use crate::port::fact::{Fact, ImportReason, ReplicaReason};
 use crate::port::notice::Notice;
 use crate::server::{Confirmed, Server, read_timeout};
@@ -57,7 +57,7 @@ fn set_slot(member: &mut Member, conn: ConnId, args: &[Bytes], server: &mut Serv
         return Err(Reply::error("ERR Please use SETSLOT only with masters."));
     }
     let slot = parse_slot(&args[2])?;
-    if IS_WHOLE && let Some(operation) = member.jobs.operation_on(slot) {
+    if let Some(operation) = member.jobs.operation_on(slot) {
         return Err(Reply::error(format!("ERR Slot {operation} in progress.")));
     }
     let change = member.judge(slot, &args[3..], server)?;

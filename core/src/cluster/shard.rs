@@ -17,7 +17,6 @@
 
 use super::Member;
 use super::peers::{Flags, MYSELF, PeerIdx};
-use crate::data::IS_WHOLE;
 use crate::port::bus::Header;
 use crate::server::Server;
 use crate::words::{NodeId, Slot, SlotSet};
@@ -25,7 +24,7 @@ use crate::words::{NodeId, Slot, SlotSet};
 impl Member {
     /// The id of a node's shard; nothing if shards have none.
     pub(super) fn shard_of(&self, index: PeerIdx) -> Option<NodeId> {
-        self.peers.cold(index).seldom().shard.filter(|_| IS_WHOLE)
+        self.peers.cold(index).seldom().shard
     }
 
     /// Whether two nodes say that they belong together.
@@ -36,7 +35,7 @@ impl Member {
 
     /// This node begins a shard of its own.
     pub(super) fn found_shard(&mut self, server: &mut Server) {
-        if IS_WHOLE && server.profile().shards_have_ids {
+        if server.profile().shards_have_ids {
             let id = NodeId::random(server.dice());
             self.peers.cold_mut(MYSELF).seldom_mut().shard = Some(id);
         }
@@ -52,7 +51,7 @@ impl Member {
 
     /// Rule 2.
     pub(super) fn learn_shard(&mut self, sender: PeerIdx, header: &Header) {
-        if !IS_WHOLE || header.shard.is_none() || header.shard == self.shard_of(sender) {
+        if header.shard.is_none() || header.shard == self.shard_of(sender) {
             return;
         }
         let followers = match self.peers[sender].master {

@@ -10,7 +10,6 @@
 //! what was said to clients is sent.
 
 use super::Member;
-use crate::data::IS_WHOLE;
 use crate::port::Effect;
 use crate::server::Server;
 
@@ -62,7 +61,7 @@ impl Member {
         if std::mem::take(&mut self.todo.update_state) {
             self.update_state(server);
         }
-        if IS_WHOLE && self.jobs.are_busy() {
+        if self.jobs.are_busy() {
             self.see_to_jobs(server);
         }
         if self.todo.save {

@@ -22,7 +22,7 @@ impl Member {
         let used: Vec<Slot> = server.keyspace().used_slots().collect();
         for slot in used {
             let owner = self.slots.owner(slot);
-            if owner == Some(MYSELF) || self.open.importing.contains(&slot) {
+            if owner == Some(MYSELF) || self.open.importing.contains_key(&slot) {
                 continue;
             }
             match owner {

@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::keyspace::Expiry;
 use super::keyspace::used::Uses;
 use super::outcome::{Outcome, delete};
-use super::{Args, Classes, Dialect, Group, IS_WHOLE, KeyEvent, Sizes};
+use super::{Args, Classes, Dialect, Group, KeyEvent, Sizes};
 use crate::words::{Dice, Time};
 
 /// In which part a server plays when it runs a call.
@@ -110,9 +110,9 @@ impl Context {
         Context { dialect, ..self }
     }
 
-    /// What the server's version does otherwise; a small build has one version.
+    /// What the server's version does otherwise.
     pub(super) fn dialect(&self) -> &'static Dialect {
-        if IS_WHOLE { self.dialect } else { &Dialect::REDIS_7_0 }
+        self.dialect
     }
 
     pub(super) fn tell(&mut self, class: Classes, name: &'static str, key: &Bytes) {
@@ -137,7 +137,7 @@ impl Context {
 
     /// Puts the DELs of the keys found expired before what the call itself propagates.
     pub(super) fn precede_with_expired(&mut self, mut outcome: Outcome) -> Outcome {
-        if IS_WHOLE && !self.expired_fields.is_empty() {
+        if !self.expired_fields.is_empty() {
             let (deletes, keys): (Vec<_>, Vec<_>) =
                 std::mem::take(&mut self.expired_fields).into_iter().unzip();
             outcome.propagate.splice(0..0, deletes);

@@ -18,8 +18,8 @@ use super::keyspace::Keyspace;
 use super::keyspace::used::{Used, Uses};
 use super::value::{Held, Value};
 use super::{
-    Args, Classes, Context, Flags, Group, IS_WHOLE, KeySpec, Outcome, Reply, Role, Row, Seen, Spec,
-    row, rows, unknown_command, unknown_subcommand,
+    Args, Classes, Context, Flags, Group, KeySpec, Outcome, Reply, Role, Row, Seen, Spec, row,
+    rows, unknown_command, unknown_subcommand,
 };
 
 /// A call under way.
@@ -73,7 +73,7 @@ impl Call<'_> {
 
     /// What is remembered of the uses of the key, if it is there.
     fn find(&mut self, key: &[u8]) -> Option<Used> {
-        if IS_WHOLE && self.keyspace.hash_with_due_fields(self.context.now).is_some() {
+        if self.keyspace.hash_with_due_fields(self.context.now).is_some() {
             expire_fields(self.keyspace, self.context);
         }
         let (used, expiry) = self.keyspace.peek(key)?;

@@ -10,6 +10,7 @@
 //! trees, which are the same on every machine. The number of a key gives its order in a slot, and
 //! is the cursor of SCAN. Each key has its last use (`used`), and its memory (`weight`).
 
+mod compat;
 mod expiry;
 mod large;
 mod marked;

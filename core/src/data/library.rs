@@ -5,13 +5,13 @@
 //! text from which they were made. How we differ: they stand in the order of their names, in Redis
 //! in that of a hash table.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
 
 use super::Flags;
 use super::dump::{Reader, encode_string, is_sealed, seal};
-use crate::words::Few;
 
 /// What a script says that it may do.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -92,7 +92,7 @@ pub struct Library {
 
 /// All libraries of a server; no two have a function of the same name.
 #[derive(Clone, Debug, Default)]
-pub struct Libraries(Arc<Few<Bytes, Library>>);
+pub struct Libraries(Arc<BTreeMap<Bytes, Library>>);
 
 impl Libraries {
     pub fn iter(&self) -> impl Iterator<Item = &Library> {

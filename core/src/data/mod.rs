@@ -44,16 +44,22 @@ mod test_server;
 mod value;
 mod zset;
 
+#[allow(deprecated)]
+#[doc(hidden)]
+pub use crate::compat::{
+    removed::{IS_WHOLE, IfWhole, has_lacked, lacked},
+    replaced::empty_payload,
+};
 pub(crate) use command::c_text;
 pub use command::{
-    Begin, Categories, Find, Flags, Group, IS_WHOLE, IfWhole, KeyRule, KeySpec, KeyUse, NEWER, Row,
-    Spec, has_lacked, lacked, row, rows, subcommands, unknown_command, unknown_subcommand,
+    Begin, Categories, Find, Flags, Group, KeyRule, KeySpec, KeyUse, NEWER, Row, Spec, row, rows,
+    subcommands, unknown_command, unknown_subcommand,
 };
 pub use context::{Context, DATABASES, Integers, Role, Seen, Sight};
 pub use dataset::{dataset_digest, lengths_line, object_line, value_digest};
 pub use dialect::Dialect;
 pub use dump::rdb::{Aux, rdb_file};
-pub use dump::seal;
+pub use dump::{is_sealed, seal};
 pub use execute::{active_expire, counted, execute};
 pub use glob::glob_matches;
 pub use hash::times::dated_fields;

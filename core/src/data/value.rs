@@ -3,9 +3,6 @@
 //! A type tells the same things of itself as any other ([`Kind`]); what it can do besides is known
 //! only to its own commands, which come to it through [`Held`]. A value is a snapshot of itself: a
 //! clone costs nothing.
-//!
-//! A small build has strings only. There, [`Rare`] has no values, so that the compiler leaves out
-//! all that is about the other types.
 
 use bytes::Bytes;
 
@@ -27,54 +24,12 @@ pub enum Value {
     Raw(Bytes),
     /// A number that INCRBYFLOAT has spelled: it is kept as a text, even if it has no fraction.
     Spelled(Bytes),
-    List(Rare<List>),
-    Set(Rare<Set>),
-    Zset(Rare<Zset>),
-    Hash(Rare<Hash>),
-    Stream(Rare<Stream>),
+    List(List),
+    Set(Set),
+    Zset(Zset),
+    Hash(Hash),
+    Stream(Stream),
 }
-
-#[cfg(feature = "whole")]
-mod rare {
-    pub type Rare<T> = T;
-
-    pub fn rare<T>(value: T) -> Rare<T> {
-        value
-    }
-}
-
-#[cfg(not(feature = "whole"))]
-mod rare {
-    use std::convert::Infallible;
-    use std::marker::PhantomData;
-    use std::ops::{Deref, DerefMut};
-
-    #[derive(Clone, Debug, PartialEq)]
-    pub struct Rare<T> {
-        never: Infallible,
-        of: PhantomData<T>,
-    }
-
-    impl<T> Deref for Rare<T> {
-        type Target = T;
-
-        fn deref(&self) -> &T {
-            match self.never {}
-        }
-    }
-
-    impl<T> DerefMut for Rare<T> {
-        fn deref_mut(&mut self) -> &mut T {
-            match self.never {}
-        }
-    }
-
-    pub fn rare<T>(_: T) -> Rare<T> {
-        unreachable!("a small build makes no such value")
-    }
-}
-
-use rare::{Rare, rare};
 
 /// What every type of value can tell of itself.
 pub(super) trait Kind {
@@ -127,7 +82,7 @@ macro_rules! held {
             }
 
             fn into_value(self) -> Value {
-                Value::$name(rare(self))
+                Value::$name(self)
             }
         })*
     };
@@ -139,11 +94,11 @@ impl Value {
     fn kind(&self) -> &dyn Kind {
         match self {
             Value::String(text) | Value::Raw(text) | Value::Spelled(text) => text,
-            Value::List(list) => seen::<List>(list),
-            Value::Set(set) => seen::<Set>(set),
-            Value::Zset(zset) => seen::<Zset>(zset),
-            Value::Hash(hash) => seen::<Hash>(hash),
-            Value::Stream(stream) => seen::<Stream>(stream),
+            Value::List(list) => list,
+            Value::Set(set) => set,
+            Value::Zset(zset) => zset,
+            Value::Hash(hash) => hash,
+            Value::Stream(stream) => stream,
         }
     }
 
@@ -234,10 +189,6 @@ impl Value {
     pub(super) fn weight(&self) -> usize {
         if self.text().is_some() { self.memory() } else { self.kind().weight() }
     }
-}
-
-fn seen<T: Kind>(value: &T) -> &dyn Kind {
-    value
 }
 
 impl Kind for Bytes {

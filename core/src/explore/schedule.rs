@@ -9,7 +9,6 @@
 
 use super::lockers::share_a_lock;
 use super::operator::{self, Deed};
-use crate::words::sort_by_key;
 use crate::words::{Dice, Span};
 use crate::world::step::{Data, MessageKind, Offset, Party, Port, Step, Way};
 use crate::world::{Setup, step};
@@ -142,7 +141,7 @@ pub fn schedule(setup: &Setup) -> Vec<Timed> {
     }
     steps.extend(operator::operate(setup));
     steps.extend(share_a_lock(setup));
-    sort_by_key(&mut steps, |timed| timed.at);
+    steps.sort_by_key(|timed| timed.at);
     let ends = draw.ends().into_iter();
     steps.extend(ends.map(|step| Timed { at: FAULTS_FOR, step, deed: None }));
     steps

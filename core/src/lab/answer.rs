@@ -1,5 +1,6 @@
 //! What a lab answers: plain data for serde.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -10,7 +11,7 @@ use crate::lesson::{Lesson, RunnerAsk};
 use crate::view::{
     Beliefs, EventList, Flight, Moment, Redirected, SlotMap, Stage, Told, Traffic, Writes,
 };
-use crate::words::{Few, Span};
+use crate::words::Span;
 
 /// One answer, with the number of its question.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -186,7 +187,7 @@ pub struct LessonState {
     /// What its steps have printed.
     pub done: Vec<Exchanged>,
     /// The verdicts on the learner's answers, by the blocks of the questions.
-    pub verdicts: Few<usize, RunnerAsk>,
+    pub verdicts: BTreeMap<usize, RunnerAsk>,
     /// What the steps of the learner have cost up to the moment that is shown, if the lesson stands
     /// at a goal.
     pub spent: u32,

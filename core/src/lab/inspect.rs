@@ -1,7 +1,6 @@
 //! Answers to the lines that change nothing: `$ events`, `$ why`, `$ beliefs`, `$ writes`,
 //! `$ invariants`, `$ digest`, `$ nodes.conf`, `$ facts`, `$ log`.
 
-use crate::data;
 use crate::explore::Auditor;
 use crate::node::Opinion;
 use crate::view::{self, BeliefOf, Names, RoleOnStage, Truth};
@@ -125,10 +124,6 @@ fn writes(session: &Session) -> Vec<String> {
 }
 
 fn invariants(session: &Session) -> Vec<String> {
-    if !data::IS_WHOLE {
-        data::lacked();
-        return Vec::new();
-    }
     let world = session.world();
     let broken = Auditor::default().broken(world, session.trace());
     if broken.is_empty() {

@@ -10,7 +10,6 @@
 //! - `deeds` and `link`: the lab as a text; `opening`: a lab from a text; `watch`: the lab of who
 //!   watches a cluster that is served to real clients;
 //! - `attempt`: what the learner does to reach a goal; `trial`: whether a goal is a fair one;
-//! - `outgrown`: a build that lacks commands hands its lab on;
 //! - `transcript`: what a line of a lesson prints; `inspect`: answers to `$ events`, `$ why` and
 //!   such; `shelf`: the lessons that come with the program.
 
@@ -22,7 +21,6 @@ mod eyes;
 mod inspect;
 mod link;
 mod opening;
-mod outgrown;
 mod player;
 mod shelf;
 mod shown;
@@ -31,6 +29,9 @@ mod transcript;
 mod trial;
 mod watch;
 
+#[allow(deprecated)]
+#[doc(hidden)]
+pub use crate::compat::removed::Outgrown;
 pub use answer::{
     Answer, Arrow, Exchanged, Lane, LessonState, Mark, Reason, Response, Shelved, Shown,
 };
@@ -38,10 +39,8 @@ pub use ask::{Ask, Request};
 pub use inspect::inspect;
 pub use link::{LEAD as LINK_LEAD, mended as mended_address};
 pub use opening::own_key;
-pub use outgrown::Outgrown;
 pub use player::{Pause, Player};
 pub use shelf::{Fetch, SHELF, Shelf};
-#[cfg(feature = "whole")]
 pub(crate) use transcript::lines_of;
 pub use transcript::{perform, printed, setup_of};
 pub use watch::{Clock, Live, Served, Watched};

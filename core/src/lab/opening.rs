@@ -173,11 +173,12 @@ impl Desk {
                 "the lesson was changed since"
             }
             _ if then != now => "the simulator was changed since",
-            _ => "it was not made by this program",
+            _ => "the simulator or the link was changed since",
         };
+        let this = if then == now { String::new() } else { format!(", and this is {now}") };
         Some(format!(
-            "This link was made with hashslot {then}, and this is {now}: {why}, so what you see \
-             may be different now."
+            "This link was made with hashslot {then}{this}: {why}, so what you see may be \
+             different now."
         ))
     }
 }

@@ -6,6 +6,7 @@
 //!
 //! At a goal the learner's steps are an attempt: a branch, too, but the lesson stays with it.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -16,7 +17,7 @@ use super::{transcript, trial};
 use crate::lesson::{
     Block, Finding, Goal, Lesson, Mode, Observation, Runner, RunnerAsk, Stage, Target,
 };
-use crate::words::{Few, Span, TextError, Time};
+use crate::words::{Span, TextError, Time};
 use crate::world::session::{Bookmark, Session};
 use crate::world::step::Line;
 
@@ -43,7 +44,7 @@ pub struct Player {
     done: Vec<Exchanged>,
     /// The last verdict on each question, by its block; the runner forgets a question when it is
     /// over.
-    verdicts: Few<usize, RunnerAsk>,
+    verdicts: BTreeMap<usize, RunnerAsk>,
     /// The moment that a prediction marked.
     mark: Option<Bookmark>,
 }
@@ -68,7 +69,14 @@ impl Player {
 
     fn on(session: Session, lesson: Arc<Lesson>, mode: Mode) -> Player {
         let runner = Runner::new(lesson, mode, Target::Simulator);
-        Player { session, runner, mode, done: Vec::new(), verdicts: Few::default(), mark: None }
+        Player {
+            session,
+            runner,
+            mode,
+            done: Vec::new(),
+            verdicts: BTreeMap::default(),
+            mark: None,
+        }
     }
 
     /// A run that was saved, without a lesson about it.
@@ -398,7 +406,7 @@ impl Player {
 }
 
 /// Remembers what was shown, if it was a verdict.
-fn note_verdict(verdicts: &mut Few<usize, RunnerAsk>, ask: &RunnerAsk) {
+fn note_verdict(verdicts: &mut BTreeMap<usize, RunnerAsk>, ask: &RunnerAsk) {
     if let RunnerAsk::Verdict { block, .. }
     | RunnerAsk::QuizVerdict { block, .. }
     | RunnerAsk::GoalVerdict { block, .. } = ask

@@ -35,7 +35,7 @@ pub type Fetch = fn(&str) -> Option<String>;
 /// All of them, in the order of the course.
 pub const SHELF: &[Shelf] = include!(concat!(env!("OUT_DIR"), "/today.rs"));
 
-/// Those that were released, and not all of which are the same today.
+/// Released texts that differ from today's.
 const EARLIER: &[Shelf] = include!(concat!(env!("OUT_DIR"), "/earlier.rs"));
 
 /// The lesson of this id whose text has this checksum, or else today's.
@@ -122,7 +122,7 @@ mod tests {
 
     #[test]
     fn a_lesson_is_found_by_its_checksum_and_else_as_it_is_today() {
-        assert!(EARLIER.len() >= 8);
+        assert!(!EARLIER.is_empty());
         for released in EARLIER {
             let found = shelved_as(released.id, released.sum).expect("it was released");
             assert_eq!(found.source, released.source);

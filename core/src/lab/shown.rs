@@ -4,7 +4,6 @@ use super::answer::{Arrow, Lane, Mark, Shown};
 use super::eyes::Eyes;
 use super::player::Player;
 use crate::view::{self, Moment, Moments, Names, Told};
-use crate::words::sort;
 use crate::words::{Span, Time};
 use crate::world::World;
 use crate::world::client::ClientNote;
@@ -89,7 +88,7 @@ fn mark(
 
 fn ports(world: &World) -> Vec<u16> {
     let mut ports: Vec<u16> = world.servers().map(|(_, port, _)| port.number()).collect();
-    sort(&mut ports);
+    ports.sort();
     ports
 }
 

@@ -1,6 +1,5 @@
 //! Diagnostics: a mistake in a lesson, shown with the text at fault underlined.
 
-use crate::words::sort_by_key;
 use std::fmt::Write;
 
 use serde::{Deserialize, Serialize};
@@ -131,7 +130,7 @@ impl<'a> Findings<'a> {
 
     /// The mistakes, in the order of the file.
     pub fn finish(mut self) -> Vec<Diagnostic> {
-        sort_by_key(&mut self.found, |found| (found.line, found.column));
+        self.found.sort_by_key(|found| (found.line, found.column));
         self.found
     }
 }

@@ -5,9 +5,11 @@
 //! With `unordered`, lines are compared as a set, without the numbers of an array's elements.
 //! Trailing blank lines do not count.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
-use crate::words::{Few, Typed};
+use crate::words::Typed;
 use crate::world::step::{Line, Port};
 
 /// One line of expected output.
@@ -51,7 +53,7 @@ pub enum Order {
 }
 
 /// The node ids met so far: `<id 7001>` stands for the same id wherever it is written.
-pub type Ids = Few<Port, String>;
+pub type Ids = BTreeMap<Port, String>;
 
 impl ExpectedLine {
     pub(super) fn parse(line: usize, text: &str) -> ExpectedLine {
@@ -248,13 +250,13 @@ fn unnumbered(line: &str) -> &str {
 fn match_line(pieces: &[Piece], text: &str, ids: &Ids) -> Option<Ids> {
     let text = &*Typed::Output.line(text.trim_end());
     // Where the pieces so far can end, with the ids on one way to get there.
-    let mut ends: Few<usize, Ids> = Few::default();
+    let mut ends: BTreeMap<usize, Ids> = BTreeMap::default();
     ends.insert(0, ids.clone());
     for piece in pieces {
-        let mut next = Few::default();
+        let mut next = BTreeMap::default();
         for (&start, ids) in ends.iter() {
             for (end, ids) in piece_ends(piece, text, start, ids) {
-                next.or_insert(end, ids);
+                next.entry(end).or_insert(ids);
             }
         }
         ends = next;

@@ -1,6 +1,8 @@
 //! The nodes and clients that a lesson may name at each of its lines.
 
-use crate::words::{Few, TextError, nearest};
+use std::collections::BTreeSet;
+
+use crate::words::{TextError, nearest};
 use crate::world::step::{ClientName, Line, Name, Port, Step};
 
 use super::blocks::Row;
@@ -10,15 +12,15 @@ use super::front::Stage;
 /// What exists so far. Without a stage (its front matter is wrong) every node is taken to exist.
 #[derive(Clone)]
 pub(super) struct Names {
-    nodes: Option<Few<Port, ()>>,
-    clients: Few<String, ()>,
+    nodes: Option<BTreeSet<Port>>,
+    clients: BTreeSet<String>,
 }
 
 impl Names {
     pub fn new(stage: Option<&Stage>) -> Names {
         Names {
-            nodes: stage.map(|stage| stage.ports().into_iter().map(|port| (port, ())).collect()),
-            clients: Few::default(),
+            nodes: stage.map(|stage| stage.ports().into_iter().collect()),
+            clients: BTreeSet::new(),
         }
     }
 
@@ -30,7 +32,7 @@ impl Names {
         }
         match line {
             Line::Step(Step::Client { name, .. }) => {
-                self.clients.insert(name.as_str().to_owned(), ());
+                self.clients.insert(name.as_str().to_owned());
             }
             Line::Step(Step::Command { client: ClientName::Named(name), .. }) => {
                 self.check_client(name, row, findings)
@@ -52,7 +54,7 @@ impl Names {
     }
 
     fn add_node(&mut self, port: Port, row: Row, findings: &mut Findings) {
-        let is_new = self.nodes.as_mut().is_none_or(|nodes| nodes.insert(port, ()));
+        let is_new = self.nodes.as_mut().is_none_or(|nodes| nodes.insert(port));
         if !is_new {
             let message = format!("there is a node {port} already");
             let help = "choose another port for the new node";
@@ -61,11 +63,11 @@ impl Names {
     }
 
     fn check_client(&self, name: &Name, row: Row, findings: &mut Findings) {
-        if self.clients.contains(&name.as_str().to_owned()) {
+        if self.clients.contains(name.as_str()) {
             return;
         }
         let message = format!("there is no client `{name}`");
-        let help = match nearest(name.as_str(), self.clients.keys().map(String::as_str)) {
+        let help = match nearest(name.as_str(), self.clients.iter().map(String::as_str)) {
             Some(near) => format!("did you mean `{near}`?"),
             None => format!("make it first: $ client {name} aware via 7000"),
         };
@@ -86,8 +88,8 @@ fn at_word(text: &str, word: &str, message: String, help: impl Into<String>) -> 
 }
 
 /// The names of the nodes, runs folded: `7000 to 7005, 7010`.
-fn range_of(nodes: &Few<Port, ()>) -> String {
-    let numbers: Vec<u16> = nodes.keys().map(|port| port.number()).collect();
+fn range_of(nodes: &BTreeSet<Port>) -> String {
+    let numbers: Vec<u16> = nodes.iter().map(|port| port.number()).collect();
     let runs = numbers.chunk_by(|number, next| number + 1 == *next);
     let named = runs.map(|run| match run {
         [first, .., last] => format!("{first} to {last}"),

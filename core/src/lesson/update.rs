@@ -5,7 +5,6 @@
 //! is more than a changed text, so it is refused unless it is accepted in so many words.
 
 use crate::words::TextError;
-use crate::words::sort_by_key;
 
 use super::Lesson;
 use super::answer::error_code;
@@ -49,7 +48,7 @@ pub fn update(
     }
     let mut lines: Vec<String> = lesson.source.split('\n').map(str::to_owned).collect();
     let mut last_first: Vec<&Mismatch> = mismatches().collect();
-    sort_by_key(&mut last_first, |mismatch| std::cmp::Reverse(mismatch.line));
+    last_first.sort_by_key(|mismatch| std::cmp::Reverse(mismatch.line));
     last_first.dedup_by_key(|mismatch| mismatch.line);
     for mismatch in last_first {
         rewrite(&mut lines, mismatch);

@@ -10,7 +10,7 @@
 use std::ops::Range;
 
 use super::{Block, Lesson};
-use crate::words::{Digest, sort_by_key};
+use crate::words::Digest;
 
 /// The key of the front matter that has the rows.
 const KEY: &str = "variants:";
@@ -29,7 +29,7 @@ impl Lesson {
         };
         let mut pairs: Vec<(&str, &str)> =
             old.iter().map(String::as_str).zip(new.iter().map(String::as_str)).collect();
-        sort_by_key(&mut pairs, |(old, _)| std::cmp::Reverse(old.len()));
+        pairs.sort_by_key(|(old, _)| std::cmp::Reverse(old.len()));
         let settings = settings(&self.source);
         let line = |(number, line): (usize, &str)| match settings.contains(&number) {
             true if line.ends_with('\r') => "#\r".to_owned(),
@@ -102,7 +102,7 @@ fn shuffle(lines: &mut [&str], options: &[usize], student: &str) {
     let ends = options[1..].iter().map(|line| line - 1).chain([end]);
     let mut order: Vec<Range<usize>> =
         options.iter().map(|line| line - 1).zip(ends).map(|(a, b)| a..b).collect();
-    sort_by_key(&mut order, |option| chance(student, first, option.start));
+    order.sort_by_key(|option| chance(student, first, option.start));
     let new: Vec<&str> = order.into_iter().flat_map(|option| lines[option].to_vec()).collect();
     lines[first - 1..end].copy_from_slice(&new);
 }

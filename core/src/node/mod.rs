@@ -13,12 +13,13 @@ mod view;
 use std::sync::{Arc, LazyLock};
 
 use crate::cluster::{Beginning, Member};
-use crate::data::IfWhole;
 use crate::sentinel::{self, Sentinel};
 use crate::server::{Expected, Mode, Refused, Server, Start};
 use crate::words::{Addr, Dice, Span, Time};
 use alone::Alone;
 
+#[doc(hidden)]
+pub use crate::cluster::Times;
 pub use crate::cluster::{
     Belief, Corrupt, Drawn, Durable, Exchanged, Linked, Open, Opinion, PeerIdx, Role, Round,
     draw_oldest, draw_told,
@@ -65,7 +66,7 @@ pub struct Node {
     server: Server,
     /// Nothing if it stands alone.
     member: Option<Member>,
-    sentinel: IfWhole<Sentinel>,
+    sentinel: Option<Box<Sentinel>>,
     identity: Identity,
 }
 
@@ -98,23 +99,21 @@ impl Node {
         let start = Start { addr, seed, incarnation, config, profile, now, dice, role, found };
         let mut server = Server::new(start);
         let member = beginning.map(|beginning| Member::new(beginning, &mut server));
-        let mut sentinel = IfWhole::NONE;
-        if server.config().sentinel.is_on() {
-            sentinel.fill(|| Sentinel::new(&mut server));
-        }
+        let is_sentinel = server.config().sentinel.is_on();
+        let sentinel = is_sentinel.then(|| Box::new(Sentinel::new(&mut server)));
         Node { server, member, sentinel, identity }
     }
 
     /// A Sentinel that starts again reads the file that its last process wrote.
     pub fn inherit(&mut self, last: &Node) {
-        if let Some(sentinel) = last.sentinel.get() {
-            self.sentinel.fill(|| sentinel.restarted(self.server.now_ms()));
+        if let Some(sentinel) = last.sentinel.as_deref() {
+            self.sentinel = Some(Box::new(sentinel.restarted(self.server.now_ms())));
         }
     }
 
     /// How long it is until its next tick, if this is not always the same.
     pub fn draw_period(&self, dice: &mut Dice) -> Option<Span> {
-        self.sentinel.get().map(|_| sentinel::draw_period(dice))
+        self.sentinel.as_deref().map(|_| sentinel::draw_period(dice))
     }
 
     /// Takes one input in; what the node does because of it is added to `out`.
@@ -154,7 +153,7 @@ impl Node {
         if matches!(input, Input::Tick) && self.server.is_busy() {
             return;
         }
-        if let Some(sentinel) = self.sentinel.get_mut() {
+        if let Some(sentinel) = self.sentinel.as_deref_mut() {
             return sentinel.handle(&mut self.server, input);
         }
         let Node { server, member, .. } = self;
@@ -215,7 +214,7 @@ impl Node {
     }
 
     fn serve_clients(&mut self) {
-        if let Some(sentinel) = self.sentinel.get_mut() {
+        if let Some(sentinel) = self.sentinel.as_deref_mut() {
             return self.server.before_sleep(sentinel);
         }
         match &mut self.member {
@@ -265,8 +264,7 @@ fn newer_specs() -> &'static [&'static crate::data::Spec] {
         let all = Version::ALL.into_iter().flat_map(of_version).chain(sentinel::specs());
         all.filter(|spec| !specs().any(|known| known.name == spec.name)).collect()
     });
-    // A small build has none of them, and need not carry what looks for them.
-    if crate::data::IS_WHOLE { &ALL } else { &[] }
+    &ALL
 }
 
 /// What there is to say of the command that a call names, in any case.

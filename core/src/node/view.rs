@@ -6,14 +6,14 @@ use std::sync::Arc;
 
 use super::{Belief, Config, Durable, End, Found, Health, Node, Open, Role, sighted};
 use crate::cluster::Member;
-use crate::data::{IS_WHOLE, Keyspace};
+use crate::data::Keyspace;
 use crate::server::Replication;
 use crate::words::{ConnId, NodeId, Slot, SlotSet};
 
 impl Node {
     /// Its id in the cluster, or as a Sentinel; a server alone has only the name of its run.
     pub fn id(&self) -> NodeId {
-        if let Some(sentinel) = self.sentinel.get() {
+        if let Some(sentinel) = self.sentinel.as_deref() {
             return sentinel.id();
         }
         self.member.as_ref().map_or_else(|| self.server.run_id(), Member::id)
@@ -21,12 +21,12 @@ impl Node {
 
     /// The id that stands for it in the beliefs of others, and in [`Node::master`].
     pub fn known_as(&self) -> NodeId {
-        if IS_WHOLE && self.is_alone() { NodeId::at(self.server.listens_at()) } else { self.id() }
+        if self.is_alone() { NodeId::at(self.server.listens_at()) } else { self.id() }
     }
 
     #[inline(always)]
     pub fn is_sentinel(&self) -> bool {
-        self.sentinel.get().is_some()
+        self.sentinel.is_some()
     }
 
     /// What it takes itself for.
@@ -48,8 +48,8 @@ impl Node {
     /// The master that this node replicates.
     pub fn master(&self) -> Option<NodeId> {
         match &self.member {
-            None if IS_WHOLE => self.config().replica_of.map(NodeId::at),
-            member => member.as_ref()?.master(),
+            Some(member) => member.master(),
+            None => self.config().replica_of.map(NodeId::at),
         }
     }
 
@@ -90,15 +90,13 @@ impl Node {
     /// What this node believes of every node that it knows, itself first.
     pub fn beliefs(&self) -> impl Iterator<Item = Belief<'_>> {
         let offset = self.replication().offset();
-        let mut of_member = self.member.iter().flat_map(move |member| member.beliefs(offset));
-        let mut sighted = self.sighted().into_iter();
-        std::iter::from_fn(move || of_member.next().or_else(|| IS_WHOLE.then(|| sighted.next())?))
+        self.member.iter().flat_map(move |member| member.beliefs(offset)).chain(self.sighted())
     }
 
     /// What it believes as a Sentinel.
     #[inline(always)]
     fn sighted(&self) -> Vec<Belief<'_>> {
-        let Some(sentinel) = self.sentinel.get() else { return Vec::new() };
+        let Some(sentinel) = self.sentinel.as_deref() else { return Vec::new() };
         sighted::beliefs(sentinel, self.server.listens_at())
     }
 

@@ -8,7 +8,6 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::data::IS_WHOLE;
 use crate::words::Addr;
 
 /// One thing that a Sentinel has noticed.
@@ -174,9 +173,8 @@ impl Alert {
     }
 }
 
-/// A small build has no Sentinel, and need not carry the names.
 impl fmt::Debug for Alert {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if IS_WHOLE { write!(f, "{} {}", self.signal.name(), self.text) } else { Ok(()) }
+        write!(f, "{} {}", self.signal.name(), self.text)
     }
 }

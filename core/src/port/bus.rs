@@ -11,7 +11,6 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::flags::Flags;
-use crate::data::IS_WHOLE;
 use crate::words::{Addr, Digest, NodeId, SlotSet};
 
 /// One message on the bus.
@@ -195,7 +194,7 @@ impl Header {
         for id in self.master.iter().chain(&self.shard) {
             digest.bytes(id.as_bytes());
         }
-        for (id, until_s) in self.forgotten.iter().filter(|_| IS_WHOLE) {
+        for (id, until_s) in self.forgotten.iter() {
             digest.bytes(id.as_bytes());
             digest.word(*until_s);
         }

@@ -11,7 +11,6 @@ use super::alert::Alert;
 use super::bus::Health;
 use super::notice::Notice;
 use super::stream::ReplId;
-use crate::data::IS_WHOLE;
 use crate::words::{Addr, NodeId, Slot};
 
 /// What a node noticed. Times are in milliseconds of the node's own clock.
@@ -440,9 +439,9 @@ impl Fact {
             || self.alert().is_some_and(|alert| alert.signal.is_logged_only())
     }
 
-    /// What a Sentinel has noticed. A small build has none, and drops the code that reads it.
+    /// What a Sentinel has noticed.
     #[inline(always)]
     pub fn alert(&self) -> Option<&Alert> {
-        if IS_WHOLE && let Fact::Alert(alert) = self { Some(alert) } else { None }
+        if let Fact::Alert(alert) = self { Some(alert) } else { None }
     }
 }

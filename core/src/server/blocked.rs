@@ -17,7 +17,7 @@ use super::await_keys::Awaited;
 use super::client::{Call, Serving};
 use super::commands::wrong_subcommand;
 use super::replication::Replication;
-use crate::data::{self, Flags, Group, IS_WHOLE, Reply, Waits};
+use crate::data::{self, Flags, Group, Reply, Waits};
 use crate::words::ConnId;
 
 /// A client that waits.
@@ -89,9 +89,6 @@ impl Blocked {
     /// The calls that enough replicas have, with their clients, which wait no longer.
     pub fn confirmed(&mut self, replication: &Replication) -> Vec<(ConnId, Call)> {
         let mut confirmed = Vec::new();
-        if !IS_WHOLE {
-            return confirmed;
-        }
         self.list.retain(|waiting| match &waiting.awaits {
             Awaits::Confirmation { replicas, offset, call }
                 if replication.acked_by(*offset) >= *replicas =>

@@ -34,7 +34,7 @@ use super::memory::{evict, lazy};
 use super::mode::{Mode, NO_CLUSTER};
 use super::process::stats::Stat;
 use super::{script, tracking, transaction};
-use crate::data::{self, Context, Flags, Group, IS_WHOLE, Outcome, Reply, Role, Seen};
+use crate::data::{self, Context, Flags, Group, Outcome, Reply, Role, Seen};
 use crate::words::ConnId;
 use refusals::{AFTER, BEFORE, Candidate, Rule};
 
@@ -366,7 +366,7 @@ impl Server {
     /// A master deletes keys whose time is over, ten times a second.
     pub(super) fn expire_keys(&mut self) {
         const KEYS_PER_TICK: usize = 200;
-        let has_due_fields = IS_WHOLE && self.keyspace.hash_with_due_fields(self.now).is_some();
+        let has_due_fields = self.keyspace.hash_with_due_fields(self.now).is_some();
         let has_some = self.keyspace.expiring_len() > 0 || has_due_fields;
         let is_on = self.active_expire == ActiveExpire::On && has_some;
         if is_on && !self.is_replica() && !self.pauses.any() {

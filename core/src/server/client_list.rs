@@ -22,7 +22,7 @@ use super::connection::{Answer, Conn};
 use super::{Refused, Server, pubsub};
 use crate::data::{self, Reply};
 use crate::port::Effect;
-use crate::words::{ConnId, sort_by_key};
+use crate::words::ConnId;
 
 /// The kinds of clients that TYPE tells apart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -205,7 +205,7 @@ impl Server {
                 _ => None,
             })
             .collect();
-        sort_by_key(&mut clients, |(_, client)| client.id);
+        clients.sort_by_key(|(_, client)| client.id);
         clients.into_iter()
     }
 
@@ -232,7 +232,7 @@ impl Server {
         };
         let mut rows: Vec<Row> = self.conns.iter().filter_map(row).collect();
         rows.extend(self.row_of_master());
-        sort_by_key(&mut rows, |row| row.id);
+        rows.sort_by_key(|row| row.id);
         rows
     }
 

@@ -61,8 +61,7 @@ impl Server {
                 self.serve_sync(conn, want);
             }
             Part::Swap { replid, offset }
-                if data::IS_WHOLE
-                    && acl::clients::may_replicate(self, conn, "PSYNC")
+                if acl::clients::may_replicate(self, conn, "PSYNC")
                     && swap_roles::accept_swap(self, conn, replid) =>
             {
                 self.serve_sync(conn, Some((replid, offset)));
@@ -108,7 +107,7 @@ impl Server {
 
     pub(super) fn serve_sync(&mut self, conn: ConnId, want: Option<(ReplId, u64)>) {
         let follows = self.replication.source.is_some();
-        if follows && !self.replication.is_connected() || self.swap.get().is_some() {
+        if follows && !self.replication.is_connected() || self.swap.is_some() {
             return self.out.send(conn, Packet::Replication(Part::NoStream));
         }
         match self.judge_sync(want) {

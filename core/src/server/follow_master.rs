@@ -175,7 +175,7 @@ impl Server {
             return;
         }
         source.last_io_s = now_s;
-        if self.swap.get().is_some() && source.answer == Answer::Sync {
+        if self.swap.is_some() && source.answer == Answer::Sync {
             match part {
                 Part::Denied | Part::NoStream => {
                     return swap_roles::abort_swap(self, "Failover target rejected psync request");
@@ -296,7 +296,7 @@ impl Server {
         let want = source.resumable().then_some((self.replication.replid, next));
         let (of, offset) = (source.of, self.replication.offset());
         self.out.note(Fact::SyncAsked { of, replid: want.map(|(replid, _)| replid), offset });
-        let part = match (self.swap.get(), want) {
+        let part = match (self.swap.as_ref(), want) {
             (Some(_), Some((replid, offset))) => Part::Swap { replid, offset },
             _ => Part::Psync { want },
         };
@@ -363,7 +363,7 @@ impl Server {
             }
             // Without a cluster, what is published comes with the stream.
             Ok(Command::Server(ServerRow { spec, run: Run::Asks(publish) }))
-                if data::IS_WHOLE && spec.group == Group::PubSub =>
+                if spec.group == Group::PubSub =>
             {
                 let refusal = publish(self, mode, conn, args).err();
                 self.unit.clear();

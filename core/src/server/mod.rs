@@ -63,7 +63,7 @@ mod wait;
 mod watch;
 mod whole_slots;
 
-use crate::data::{IS_WHOLE, IfWhole, Keyspace, Role, Weighs};
+use crate::data::{Keyspace, Role, Weighs};
 use crate::port::fact::Fact;
 use crate::port::notice::{LoadedFrom, Notice};
 use crate::port::{Effect, Effects, Input, Packet};
@@ -168,7 +168,7 @@ pub struct Server {
     /// For whom the process does nothing but wait, and for how long at most.
     waits_for: Option<(ConnId, Span)>,
     replication: Replication,
-    swap: IfWhole<swap_roles::Swap>,
+    swap: Option<swap_roles::Swap>,
     /// What the call that runs has to tell the replicas.
     unit: Vec<Call>,
     keyspace: Keyspace,
@@ -217,7 +217,7 @@ impl Server {
             migrations: Migrations::default(),
             waits_for: None,
             replication,
-            swap: IfWhole::NONE,
+            swap: None,
             unit: Vec::new(),
             disk: Disk::new(&found, now.seconds()),
             keyspace: found.keyspace,
@@ -246,8 +246,8 @@ impl Server {
             Input::LinkUp { conn } => match self.conns.get(conn) {
                 Some(Conn::ToMaster) => self.on_source_link_up(conn),
                 Some(Conn::ToTarget) => self.send_keys(mode, conn),
-                Some(Conn::ToTaker(_)) if IS_WHOLE => mode.hear_taker(self, conn, Heard::LinkUp),
-                Some(Conn::FromClient(_) | Conn::FromReplica(_) | Conn::ToTaker(_)) | None => {}
+                Some(Conn::ToTaker(_)) => mode.hear_taker(self, conn, Heard::LinkUp),
+                Some(Conn::FromClient(_) | Conn::FromReplica(_)) | None => {}
             },
             Input::LinkRefused { conn } => self.on_link_end(mode, conn, Refused::Yes),
             Input::LinkClosed { conn } => self.on_link_end(mode, conn, Refused::No),
@@ -269,9 +269,7 @@ impl Server {
             self.log(Notice::Loaded { keys, from });
         }
         self.log(Notice::Ready);
-        if IS_WHOLE {
-            own_role::resume_role(self);
-        }
+        own_role::resume_role(self);
     }
 
     /// What it does ten times a second.
@@ -318,7 +316,7 @@ impl Server {
     fn on_link_end(&mut self, mode: &mut dyn Mode, conn: ConnId, refused: Refused) {
         match self.conns.get(conn) {
             Some(Conn::ToTarget) => self.on_target_lost(mode, conn, refused),
-            Some(Conn::ToTaker(_)) if IS_WHOLE => self.on_taker_lost(mode, conn),
+            Some(Conn::ToTaker(_)) => self.on_taker_lost(mode, conn),
             Some(_) => self.end_link(conn, refused),
             None => {}
         }
@@ -347,7 +345,7 @@ impl Server {
             (Packet::Client(bytes), Some(Conn::ToTarget)) => {
                 self.on_target_bytes(mode, conn, &bytes);
             }
-            (Packet::Client(bytes), Some(Conn::ToTaker(_))) if IS_WHOLE => {
+            (Packet::Client(bytes), Some(Conn::ToTaker(_))) => {
                 self.on_taker_bytes(mode, conn, &bytes);
             }
             (Packet::Client(bytes), Some(_)) => self.on_client_bytes(mode, conn, &bytes),
@@ -427,9 +425,9 @@ impl Server {
         &self.config_file
     }
 
-    /// The rules that it follows. A small build has those of Redis 7.0 only.
+    /// The rules that it follows.
     pub fn profile(&self) -> &Profile {
-        if IS_WHOLE { &self.profile } else { &Profile::REDIS_7_0 }
+        &self.profile
     }
 
     /// The name of this run of its process.

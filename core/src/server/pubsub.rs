@@ -27,7 +27,7 @@ use super::mode::Reach;
 use crate::data::{Protocol, Reply, glob_matches};
 use crate::port::bus::Publication;
 use crate::port::fact::Fact;
-use crate::words::{ConnId, Few, Slot, SlotSet, slot_of_key};
+use crate::words::{ConnId, Slot, SlotSet, slot_of_key};
 
 /// The three ways to listen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,13 +54,13 @@ pub(super) struct PubSub {
     /// By kind and name, in the order in which they came.
     listeners: [BTreeMap<Bytes, Vec<ConnId>>; 3],
     /// By client and kind; in the order in which it subscribed.
-    names: Few<ConnId, [Vec<Bytes>; 3]>,
+    names: BTreeMap<ConnId, [Vec<Bytes>; 3]>,
 }
 
 impl PubSub {
     /// Whether a client listens to anything.
     pub(super) fn listens(&self, conn: ConnId) -> bool {
-        self.names.contains(&conn)
+        self.names.contains_key(&conn)
     }
 
     /// How many listen to a name.
@@ -79,7 +79,7 @@ impl PubSub {
     }
 
     pub(super) fn subscribe(&mut self, conn: ConnId, kind: Kind, name: &Bytes) {
-        let names = &mut self.names.or_insert(conn, Default::default())[kind as usize];
+        let names = &mut self.names.entry(conn).or_default()[kind as usize];
         if !names.contains(name) {
             names.push(name.clone());
             self.listeners[kind as usize].entry(name.clone()).or_default().push(conn);

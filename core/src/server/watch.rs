@@ -10,13 +10,15 @@
 //!    began to be watched: then its deletion changes nothing that the client saw.
 //! 3. The mark holds until EXEC, DISCARD or UNWATCH; they forget the keys as well.
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
 
 use super::Server;
 use super::commands::CONNECTED;
 use super::tracking;
 use crate::data::{Keyspace, Reply};
-use crate::words::{ConnId, Few, Time};
+use crate::words::{ConnId, Time};
 
 #[derive(Clone, Debug)]
 struct Watch {
@@ -36,7 +38,7 @@ enum Seen {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Watches {
     list: Vec<Watch>,
-    marked: Few<ConnId, ()>,
+    marked: BTreeSet<ConnId>,
 }
 
 impl Watches {
@@ -61,7 +63,7 @@ impl Watches {
             if watch.seen == Seen::Expired && keyspace.get_stored(&watch.key).is_none() {
                 watch.seen = Seen::Alive;
             } else {
-                self.marked.insert(watch.conn, ());
+                self.marked.insert(watch.conn);
             }
         }
     }

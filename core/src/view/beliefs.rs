@@ -1,6 +1,5 @@
 //! Beliefs: what each node holds of each other one, how old that is, and where it is wrong.
 
-use crate::words::sort_by_key;
 use serde::{Deserialize, Serialize};
 
 use super::stage::{OpinionOnStage, Ports, RoleOnStage, Truth, opinion, truth};
@@ -41,7 +40,7 @@ pub fn beliefs(world: &World) -> Vec<Beliefs> {
             of: of_node(world, port.number(), server, &ports),
         })
         .collect();
-    sort_by_key(&mut rows, |row| row.by);
+    rows.sort_by_key(|row| row.by);
     rows
 }
 
@@ -69,6 +68,6 @@ pub(super) fn of_node(world: &World, by: u16, server: &Server, ports: &Ports) ->
             BeliefOf { port, opinion, slots, offset: belief.offset, is_outdated }
         })
         .collect();
-    sort_by_key(&mut row, |belief| belief.port);
+    row.sort_by_key(|belief| belief.port);
     row
 }

@@ -6,6 +6,10 @@
 use super::facts;
 use super::sentence::Words;
 
+#[allow(deprecated)]
+#[doc(hidden)]
+pub use crate::compat::replaced::TEMPLATES;
+
 /// The template of a sentence, by its key.
 pub fn template(key: &str) -> Option<&'static str> {
     tables().find_map(|table| {

@@ -10,7 +10,7 @@ mod alerts;
 
 use super::back::{Back, Reason, fact_of};
 use super::names::Names;
-use crate::data::{IS_WHOLE, Reply};
+use crate::data::Reply;
 use crate::node::{
     ElectionImpossible, Fact, Health, ReplicaReason, StateHeld, StateReason, Topic, UpdateIgnored,
     VoteIgnored, VoteRefused,
@@ -127,7 +127,7 @@ fn is_change(event: &Event) -> bool {
             | Fact::MigrationRefused { .. } => true,
             // Only a vote that could have been given.
             Fact::VoteRefused { why, .. } => why != VoteRefused::NoSlots,
-            _ => IS_WHOLE && alerts::is_change(fact),
+            _ => alerts::is_change(fact),
         },
         _ => false,
     }
@@ -162,8 +162,8 @@ fn reason_of(trace: &Trace, names: &Names, position: usize, event: &Event) -> Re
 /// The rule for each other kind of fact; without one, the event's own cause counts.
 fn of_fact(back: &Back, fact: &Fact) -> Reason {
     match fact {
-        Fact::Alert(alert) if IS_WHOLE => alerts::reason(back, alert),
-        Fact::Reassigned { .. } if IS_WHOLE => alerts::open_swap(back).into(),
+        Fact::Alert(alert) => alerts::reason(back, alert),
+        Fact::Reassigned { .. } => alerts::open_swap(back).into(),
         Fact::BecameReplica { of, why: ReplicaReason::Migration } => {
             back.own(|fact| matches!(fact, Fact::OrphanSeen { master } if master == of)).into()
         }

@@ -22,17 +22,19 @@ pub(super) use lines::{
 };
 pub(super) use notices::of_notice;
 
+use std::collections::BTreeMap;
+
 use super::facts::lines_of;
 
 use crate::node::{Fact, Notice, Service, process_id};
-use crate::words::{ActorId, Addr, ConnId, Few, Time};
+use crate::words::{ActorId, Addr, ConnId, Time};
 use crate::world::World;
 use crate::world::event::{Event, EventKind, Life};
 use crate::world::trace::Trace;
 
 /// The lines that a node has written since its first start, as far as the trace goes back.
 pub fn log_of(world: &World, trace: &Trace, owner: ActorId, port: u16) -> Vec<String> {
-    let (peers, lines) = (Few::default(), Vec::new());
+    let (peers, lines) = (BTreeMap::default(), Vec::new());
     let own = || trace.from(trace.start()).filter(|event| event.id.owner == owner);
     let server = world.server(owner);
     let role_now = if server.is_some_and(|server| !server.node.is_master()) { 'S' } else { 'M' };
@@ -80,7 +82,7 @@ struct Writer<'a> {
     role: char,
     is_sentinel: bool,
     /// To whom its bus connections go.
-    peers: Few<ConnId, ActorId>,
+    peers: BTreeMap<ConnId, ActorId>,
     lines: Vec<String>,
 }
 

@@ -56,10 +56,8 @@ impl Names {
         for (actor, id) in world.node_ids() {
             names.add_id(id, actor);
         }
-        if crate::data::IS_WHOLE {
-            for (actor, _, server) in world.servers().filter(|(.., it)| it.node.is_alone()) {
-                names.add_id(server.node.known_as(), actor);
-            }
+        for (actor, _, server) in world.servers().filter(|(.., it)| it.node.is_alone()) {
+            names.add_id(server.node.known_as(), actor);
         }
         names
     }

@@ -2,13 +2,15 @@
 //!
 //! A node is called by its port, whatever id it has had; a client by the name that it was given.
 
-use crate::words::{ActorId, Addr, Few, NodeId};
+use std::collections::BTreeMap;
+
+use crate::words::{ActorId, Addr, NodeId};
 
 /// The names of all nodes and clients that ever were.
 #[derive(Clone, Debug, Default)]
 pub struct Names {
-    actors: Few<ActorId, String>,
-    ids: Few<NodeId, ActorId>,
+    actors: BTreeMap<ActorId, String>,
+    ids: BTreeMap<NodeId, ActorId>,
 }
 
 impl Names {

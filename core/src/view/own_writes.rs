@@ -7,7 +7,6 @@
 //! before, such as APPEND, of values that expire, and of keys that a workload writes as well,
 //! nothing is claimed but the answer.
 
-use crate::words::sort;
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
@@ -17,7 +16,7 @@ use super::names::Names;
 use super::slot_map::owner_in;
 use super::stage::{Stage, Truth};
 use crate::data::{Keyspace, Reply, row};
-use crate::words::{ActorId, Few, Span, Time, quote_arg, slot_of_key};
+use crate::words::{ActorId, Span, Time, quote_arg, slot_of_key};
 use crate::world::World;
 use crate::world::client::{ClientNote, Then};
 use crate::world::event::{Event, EventKind};
@@ -110,7 +109,7 @@ fn newest(asked: &[Asked]) -> BTreeMap<Bytes, usize> {
 /// Reads the notes of clients: a command that was sent on counts once, as it was asked last.
 fn asked(trace: &Trace, until: usize) -> Vec<Asked> {
     let mut writes: Vec<Asked> = Vec::new();
-    let mut open: Few<ActorId, usize> = Few::default();
+    let mut open: BTreeMap<ActorId, usize> = BTreeMap::default();
     for position in trace.start()..until.min(trace.len()) {
         let Some(event) = trace.get(position) else { continue };
         let EventKind::Client(note) = &event.kind else { continue };
@@ -212,7 +211,7 @@ fn fate(world: &World, stage: &Stage, write: &Asked, is_newest: bool) -> Fate {
         .map(|(port, _)| port)
         .filter(|&port| is_running(port) || Some(port) == owner)
         .collect();
-    sort(&mut holders);
+    holders.sort();
     let (own, copies): (Vec<u16>, Vec<u16>) =
         holders.into_iter().partition(|&port| Some(port) == owner);
     let heir = || expected.as_ref().and_then(|value| heir(world, write, value, owner == Some(by)));

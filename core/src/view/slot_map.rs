@@ -1,6 +1,5 @@
 //! The map of slots: who owns them, who thinks otherwise, and where the keys are.
 
-use crate::words::{sort, sort_by_key};
 use serde::{Deserialize, Serialize};
 
 use super::stage::{Arc, Ports, Stage, Truth, truth};
@@ -31,12 +30,12 @@ pub fn slot_map(world: &World, stage: &Stage) -> SlotMap {
         .map(|(_, port, server)| (port.number(), differing(server, &stage.ring, &ports)))
         .filter(|(_, runs)| !runs.is_empty())
         .collect();
-    sort_by_key(&mut otherwise, |&(port, _)| port);
+    otherwise.sort_by_key(|&(port, _)| port);
     let mut keys: Vec<(Slot, u64)> = world
         .servers()
         .flat_map(|(_, port, server)| keys_of(server, port.number(), stage))
         .collect();
-    sort(&mut keys);
+    keys.sort();
     SlotMap { ring: stage.ring.clone(), otherwise, keys, open: open_slots(world, &ports) }
 }
 
@@ -49,7 +48,7 @@ fn open_slots(world: &World, ports: &Ports) -> Vec<(u16, Slot, Open<Option<u16>>
             server.node.open_slots().map(move |(slot, open)| (port.number(), slot, named(open)))
         })
         .collect();
-    sort_by_key(&mut open, |&(port, slot, _)| (port, slot));
+    open.sort_by_key(|&(port, slot, _)| (port, slot));
     open
 }
 

@@ -4,7 +4,6 @@
 //! node holds of each other one. The two are kept apart here, so that nothing is ever shown as
 //! failed because it was killed.
 
-use crate::words::sort_by_key;
 use serde::{Deserialize, Serialize};
 
 use super::beliefs::{self, BeliefOf};
@@ -106,7 +105,7 @@ pub fn stage(world: &World) -> Stage {
     let nodes =
         world.servers().map(|(_, port, server)| on_stage(world, port.number(), server, &ports));
     let mut nodes: Vec<NodeOnStage> = nodes.collect();
-    sort_by_key(&mut nodes, |node| node.port);
+    nodes.sort_by_key(|node| node.port);
     if nodes.len() > ALL_OPINIONS_MAX {
         for node in &mut nodes {
             node.opinions.retain(|opinion| opinion.opinion != Opinion::Ok);
@@ -232,7 +231,7 @@ fn opinions_of(world: &World, id: NodeId, ports: &Ports) -> Vec<OpinionOnStage> 
             Some(opinion(port.number(), &belief, clock_ms, ports))
         })
         .collect();
-    sort_by_key(&mut opinions, |opinion| opinion.by);
+    opinions.sort_by_key(|opinion| opinion.by);
     opinions
 }
 

@@ -4,7 +4,6 @@
 //! offer is what is understood.
 
 use crate::node::{self, Config};
-use crate::words::{sort, sort_by};
 use crate::world::condition::FORMS;
 use crate::world::step::{MESSAGE_KINDS, VERBS, Verb};
 
@@ -27,7 +26,7 @@ pub fn command_words(before: &[&str]) -> Vec<String> {
     };
     // Who types `ge` wants GET, and not GEOADD.
     let len = |word: &String| if before.is_empty() { word.len() } else { 0 };
-    sort_by(&mut found, |one, other| len(one).cmp(&len(other)).then_with(|| one.cmp(other)));
+    found.sort_by(|one, other| len(one).cmp(&len(other)).then_with(|| one.cmp(other)));
     found.dedup();
     found
 }
@@ -46,7 +45,7 @@ pub fn verb_words(verb: &Verb, ports: &[u16]) -> Vec<String> {
     }
     found.extend(ports.iter().map(u16::to_string));
     found.retain(|word| word != verb.name);
-    sort(&mut found);
+    found.sort();
     found.dedup();
     found
 }

@@ -1,6 +1,5 @@
 //! Writes: what was promised to clients, how far the copies are, and what was lost.
 
-use crate::words::sort;
 use serde::{Deserialize, Serialize};
 
 use super::glimpse::{Nature, glimpse, nature};
@@ -129,7 +128,7 @@ fn copies(world: &World, stage: &Stage) -> (Vec<Copies>, u64) {
         .servers()
         .flat_map(|(_, _, server)| server.node.keyspace().names().cloned())
         .collect();
-    sort(&mut names);
+    names.sort();
     names.dedup();
     let key_count = names.len() as u64;
     let of_key = |name: &bytes::Bytes| {
@@ -140,7 +139,7 @@ fn copies(world: &World, stage: &Stage) -> (Vec<Copies>, u64) {
                 Some((port.number(), glimpse(server.node.keyspace(), name)?))
             })
             .collect();
-        sort(&mut held);
+        held.sort();
         let owner = owner_in(&stage.ring, slot);
         let has_it = held.iter().find(|(port, _)| Some(*port) == owner).or(held.first());
         let of_port = |port: u16| {

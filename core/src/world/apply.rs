@@ -337,7 +337,7 @@ impl World {
     }
 
     fn set_workload(&mut self, rate_per_second: u32, keys: u32) -> Verdict {
-        if crate::data::IS_WHOLE && self.setup.sentinels > 0 {
+        if self.setup.sentinels > 0 {
             return Err("a workload needs a cluster: send commands yourself".to_owned());
         }
         if self.actors.is_empty() {

@@ -8,7 +8,6 @@ use super::World;
 use super::condition::{Condition, Opinion as Claim};
 use super::sentinels::are_settled;
 use super::step::Port;
-use crate::data::IS_WHOLE;
 use crate::node::{Belief, Health, Node, Opinion, Role};
 use crate::words::NodeId;
 
@@ -66,7 +65,7 @@ impl World {
     /// slot, and who has failed.
     fn is_settled(&self) -> bool {
         let mut views = self.servers().filter(|(_, _, server)| server.is_running());
-        if IS_WHOLE && self.setup.sentinels > 0 {
+        if self.setup.sentinels > 0 {
             let is_sentinel = |port: &Port| self.setup.sentinel_ports().contains(&port.number());
             let (sentinels, servers): (Vec<_>, Vec<_>) =
                 views.map(|(_, port, _)| port).partition(is_sentinel);

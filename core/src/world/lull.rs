@@ -152,9 +152,7 @@ impl World {
 
     /// Lets time pass up to `until`, or as long as there is a lull; whether any has passed.
     pub(super) fn pass_lull(&mut self, until: Time, trace: &mut Trace) -> bool {
-        // The page shows every message, so its first program need not carry what is in here.
-        if !crate::data::IS_WHOLE || trace.keeps_traffic() || self.now() < self.lulls.restless_until
-        {
+        if trace.keeps_traffic() || self.now() < self.lulls.restless_until {
             return false;
         }
         let Some(mut lull) = Lull::begin(self, until) else { return false };

@@ -22,7 +22,7 @@ use super::perform::{By, Scratch};
 use super::queue::{Due, Queue};
 use super::trace::{Level, Trace};
 use super::{World, sentinels, step::Port};
-use crate::data::{IS_WHOLE, Reply, decode_reply, encode_call, lacked};
+use crate::data::{Reply, decode_reply, encode_call};
 use crate::node::{
     self, Config, Effect, Health, Input, Linked, Node, Opinion, Packet, Profile, Role, Service,
     Version,
@@ -168,12 +168,8 @@ impl World {
         self.form_until(trace, World::all_are_in_step)
     }
 
-    /// Whether the Sentinels have found everybody. A small build asks for the whole one.
+    /// Whether the Sentinels have found everybody.
     fn form_with_sentinels(&mut self, trace: &mut Trace) -> bool {
-        if !IS_WHOLE {
-            lacked();
-            return true;
-        }
         let limit = self.now() + FORMATION_MAX;
         self.run_for(STARTS_WITHIN, trace);
         for round in sentinels::founding(&self.setup, "127.0.0.1") {
@@ -233,7 +229,7 @@ impl World {
         let name = Arc::from(port.to_string());
         let actor = self.network.add_host(name, Some(Addr::loopback(port.number())));
         let mut config = self.setup.config.clone();
-        if IS_WHOLE && self.setup.sentinel_ports().contains(&port.number()) {
+        if self.setup.sentinel_ports().contains(&port.number()) {
             config.sentinel = node::Switch::Yes;
         }
         let server = self.new_server(port, (0, 0), config, (None, node::Found::default()));

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::client::{Endpoint, resolve};
 use crate::data::Reply;
-use crate::words::{Slot, SlotRange, sort_by_key};
+use crate::words::{Slot, SlotRange};
 
 /// A run of slots and the node that is thought to serve it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -69,7 +69,7 @@ impl SlotCache {
             let slots = SlotRange { first: slot(first)?, last: slot(last)? };
             runs.push(Owned { slots, by: endpoint(master, asked)? });
         }
-        sort_by_key(&mut runs, |run| run.slots.first);
+        runs.sort_by_key(|run| run.slots.first);
         Some(SlotCache(Arc::new(join(runs))))
     }
 

@@ -10,6 +10,10 @@ use std::sync::Arc;
 use super::event::Event;
 use crate::words::{ActorId, EventId, Time};
 
+#[allow(deprecated)]
+#[doc(hidden)]
+pub use crate::compat::replaced::Traffic;
+
 const CHUNK: usize = 1024;
 
 /// How much is kept. Names and digests of events are the same at every level.

@@ -19,14 +19,14 @@ mod page;
 mod socket;
 mod worker;
 
-use hashslot_core::words::Few;
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::rc::{Rc, Weak};
 
 use wasm_bindgen::JsValue;
 
 use crate::lab::{Answer, Ask, Request, Response};
-use crate::wire;
+use crate::{crash, wire};
 use page::PageEnd;
 use socket::SocketEnd;
 use worker::WorkerEnd;
@@ -48,24 +48,14 @@ pub enum Fate {
     Forming(String),
     /// It does not, and is tried again after so many seconds.
     Away { retry_s: u32 },
-    /// It broke, and these are its last words.
-    Broken(String),
+    /// It crashed.
+    Broken,
 }
 
 struct Line {
     far_end: RefCell<FarEnd>,
-    build: Cell<Build>,
     state: RefCell<State>,
     on_fate: Box<dyn Fn(Fate)>,
-}
-
-/// Which build simulates.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Build {
-    /// The one that the page runs, too.
-    Small,
-    /// The one with all commands.
-    Whole,
 }
 
 enum FarEnd {
@@ -79,7 +69,7 @@ enum FarEnd {
 struct State {
     last_id: u64,
     readiness: Readiness,
-    awaited: Few<u64, Awaited>,
+    awaited: BTreeMap<u64, Awaited>,
 }
 
 enum Readiness {
@@ -90,9 +80,8 @@ enum Readiness {
     Away,
 }
 
-/// Who waits for an answer, to what, and since when, in ms.
+/// A pending request: its callback, and when it was sent, in ms.
 struct Awaited {
-    asked: JsValue,
     on_answer: Box<dyn FnOnce(Answer)>,
     since: f64,
 }
@@ -111,10 +100,9 @@ impl Carrier {
     }
 
     fn new(readiness: Readiness, on_fate: impl Fn(Fate) + 'static) -> Carrier {
-        let state = State { last_id: 0, readiness, awaited: Few::default() };
+        let state = State { last_id: 0, readiness, awaited: BTreeMap::default() };
         Carrier(Rc::new(Line {
             far_end: RefCell::new(FarEnd::None),
-            build: Cell::new(Build::Small),
             state: RefCell::new(state),
             on_fate: Box::new(on_fate),
         }))
@@ -131,7 +119,7 @@ impl Carrier {
         let id = state.last_id;
         let bytes = wire::encode(&Request { id, ask });
         let (on_answer, since) = (Box::new(on_answer), js_sys::Date::now());
-        state.awaited.insert(id, Awaited { asked: bytes.clone(), on_answer, since });
+        state.awaited.insert(id, Awaited { on_answer, since });
         match &mut state.readiness {
             Readiness::Starting(waiting) => waiting.push(bytes),
             Readiness::Ready | Readiness::Away => self.0.post(&bytes),
@@ -190,25 +178,8 @@ impl Line {
 
     fn start_worker(self: &Rc<Self>) {
         let line = Rc::downgrade(self);
-        let worker = WorkerEnd::start(&line, self.build.get()).map(FarEnd::Worker);
+        let worker = WorkerEnd::start(&line).map(FarEnd::Worker);
         *self.far_end.borrow_mut() = worker.unwrap_or_else(|| FarEnd::Page(PageEnd::start(&line)));
-    }
-
-    /// The small build cannot go on. The whole one opens what was open, and is asked whatever was
-    /// not answered.
-    fn on_outgrown(self: &Rc<Self>, before: Option<String>) {
-        /// Nobody waits for the answer to this one.
-        const NOBODY: u64 = 0;
-        let opening = before.map(|source| {
-            let ask = Ask::OpenText { file: String::new(), source };
-            wire::encode(&Request { id: NOBODY, ask })
-        });
-        let mut state = self.state.borrow_mut();
-        let asked = state.awaited.values().map(|awaited| awaited.asked.clone());
-        state.readiness = Readiness::Starting(opening.into_iter().chain(asked).collect());
-        drop(state);
-        self.build.set(Build::Whole);
-        self.start_worker();
     }
 
     /// There is no worker after all: the page simulates by itself.
@@ -247,13 +218,14 @@ impl Line {
         }
     }
 
-    /// The far end is gone for good: nobody waits any more, and its last words are passed on.
-    fn on_broken(&self, why: String) {
+    /// The worker crashed: drops the pending requests and reports the error.
+    fn on_broken(&self, why: &str) {
         if let FarEnd::Worker(worker) = &*self.far_end.borrow() {
             worker.end();
         }
         self.state.borrow_mut().awaited.clear();
-        (self.on_fate)(Fate::Broken(why));
+        crash::report(why);
+        (self.on_fate)(Fate::Broken);
     }
 }
 

@@ -9,13 +9,9 @@ use gloo::timers::callback::Timeout;
 use wasm_bindgen::JsValue;
 
 use super::Behind;
-use crate::lab::{Answer, Ask, Lab, Outgrown, Request, Response};
+use crate::lab::{Lab, Request};
 use crate::texts;
 use crate::wire;
-
-/// Said where only the small build can run.
-const NEEDS_WORKER: &str = "This command needs a part of the lab that cannot run in this frame. \
-                            Open the lab in a tab of its own.";
 
 pub struct PageEnd {
     lab: Rc<RefCell<Lab>>,
@@ -41,16 +37,7 @@ impl PageEnd {
         let request: Request = wire::decode(bytes);
         let (lab, line) = (self.lab.clone(), self.line.clone());
         Timeout::new(0, move || {
-            let (id, mut lab) = (request.id, lab.borrow_mut());
-            let answers = lab.handle_or_outgrow(request).unwrap_or_else(|Outgrown(before)| {
-                *lab = Lab::with_texts_from(texts::fetch);
-                if let Some(source) = before {
-                    let ask = Ask::OpenText { file: String::new(), source };
-                    lab.handle(Request { id, ask });
-                }
-                vec![Response { id, answer: Answer::Refused { hint: NEEDS_WORKER.to_owned() } }]
-            });
-            drop(lab);
+            let answers = lab.borrow_mut().handle(request);
             if let Some(line) = line.upgrade() {
                 answers.into_iter().for_each(|answer| line.on_answer(answer));
             }

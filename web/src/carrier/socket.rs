@@ -77,7 +77,7 @@ fn hear_messages(socket: &WebSocket, line: &Behind) -> EventListener {
         let Some(line) = line.upgrade() else { return };
         match wire::read(&event.data()) {
             Ok(response) => line.on_answer(response),
-            Err(error) => line.on_broken(format!("the page cannot read the answer: {error}")),
+            Err(error) => line.on_broken(&format!("the page cannot read the answer: {error}")),
         }
     })
 }

@@ -1,14 +1,12 @@
 //! The far end in a worker of this page.
 
-use std::rc::Rc;
-
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use gloo::utils::document;
 use wasm_bindgen::{JsCast, JsValue, UnwrapThrowExt};
 use web_sys::{ErrorEvent, MessageEvent, Worker, WorkerOptions, WorkerType};
 
-use super::{Behind, Build, Line};
+use super::{Behind, Line};
 use crate::wire::{self, FromWorker};
 
 /// The worker, and the ears that listen to it; it ends with them.
@@ -19,8 +17,8 @@ pub struct WorkerEnd {
 
 impl WorkerEnd {
     /// Starts a worker, unless the browser allows none.
-    pub fn start(line: &Behind, build: Build) -> Option<WorkerEnd> {
-        let worker = open_worker(build)?;
+    pub fn start(line: &Behind) -> Option<WorkerEnd> {
+        let worker = worker_of("worker.js")?;
         let listeners = [hear_messages(&worker, line), hear_errors(&worker, line)];
         Some(WorkerEnd { _listeners: listeners, worker })
     }
@@ -50,17 +48,12 @@ fn hear_messages(worker: &Worker, line: &Behind) -> EventListener {
     })
 }
 
-fn hear(line: &Rc<Line>, message: FromWorker) {
+fn hear(line: &Line, message: FromWorker) {
     match message {
         FromWorker::Ready => line.on_ready(),
         FromWorker::Forming(how_far) => line.on_forming(how_far),
         FromWorker::Answers(answers) => answers.into_iter().for_each(|it| line.on_answer(it)),
-        // This very listener ends with the worker, so it must have done before.
-        FromWorker::Outgrown(before) => {
-            let line = line.clone();
-            Timeout::new(0, move || line.on_outgrown(before)).forget();
-        }
-        FromWorker::Crashed(why) => line.on_broken(why),
+        FromWorker::Crashed(why) => line.on_broken(&why),
     }
 }
 
@@ -71,7 +64,7 @@ fn hear_errors(worker: &Worker, line: &Behind) -> EventListener {
     EventListener::new(worker, "error", move |event| {
         let Some(line) = line.upgrade() else { return };
         match event.dyn_ref::<ErrorEvent>() {
-            Some(error) => line.on_broken(error.message()),
+            Some(error) => line.on_broken(&error.message()),
             // This very listener ends with the worker, so it must have done before.
             None => {
                 Timeout::new(0, move || line.do_without_worker()).forget();
@@ -80,19 +73,13 @@ fn hear_errors(worker: &Worker, line: &Behind) -> EventListener {
     })
 }
 
-/// A worker, whose first message is the module that the page compiled; the whole build has one of
-/// its own, which it brings itself.
-fn open_worker(build: Build) -> Option<Worker> {
-    let worker = worker_of("worker.js")?;
-    let module = if build == Build::Small { wasm_bindgen::module() } else { JsValue::NULL };
-    worker.post_message(&module).expect_throw("a compiled module can be posted");
-    Some(worker)
-}
-
-/// A worker that runs a script of this build, unless the browser allows none.
+/// Starts a worker with a script of this build and posts the page's compiled module to it. `None`
+/// if the browser allows no worker.
 pub fn worker_of(script: &str) -> Option<Worker> {
     let options = WorkerOptions::new();
     options.set_type(WorkerType::Module);
     let version = document().document_element()?.get_attribute("data-build")?;
-    Worker::new_with_options(&format!("{script}?{version}"), &options).ok()
+    let worker = Worker::new_with_options(&format!("{script}?{version}"), &options).ok()?;
+    worker.post_message(&wasm_bindgen::module()).expect_throw("a compiled module can be posted");
+    Some(worker)
 }

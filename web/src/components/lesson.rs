@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use hashslot_core::lesson::{Block, Sight};
 use wasm_bindgen::JsCast;
-use web_sys::{FocusOptions, HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
+use web_sys::{Element, FocusOptions, HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
 use super::arrival::{arrival, start_again_button};
@@ -40,6 +40,8 @@ pub struct Props {
     pub arrival: Arrival,
     /// Whether a room is looking, and answers stay covered.
     pub is_presenting: bool,
+    /// The first paragraphs of the lesson, shown until the worker has opened it.
+    pub intro: Option<Element>,
 }
 
 #[component]
@@ -74,6 +76,7 @@ pub fn LessonColumn(props: &Props) -> Html {
             } else if let Some(trouble) = &props.trouble {
                 { nothing_open(trouble, &props.lessons) }
             } else {
+                { for props.intro.clone().map(|intro| Html::VRef(intro.into())) }
                 <p class="dim" role="status">{ "Opening the lesson ..." }</p>
             }
         </main>
@@ -158,7 +161,7 @@ fn link(lesson: &Shelved) -> Html {
 /// Why no lesson is open, and which there are.
 fn nothing_open(trouble: &Trouble, lessons: &[Shelved]) -> Html {
     let said = match trouble {
-        Trouble::Lost(_) => html! { <p>{ "No lesson can be played now." }</p> },
+        Trouble::Lost => html! { <p>{ "No lesson can be played now." }</p> },
         Trouble::Refused(hint) => html! { <p class="trouble">{ hint }</p> },
         Trouble::Broken(texts) => html! {
             <>

@@ -1,7 +1,8 @@
 //! A `quiz` block: a question that the author answers, with feedback for each option.
 
+use std::collections::BTreeSet;
+
 use hashslot_core::lesson::{Marks, Quiz, QuizOption};
-use hashslot_core::words::Few;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -24,7 +25,7 @@ pub struct Props {
 
 #[component]
 pub fn QuizBlock(props: &Props) -> Html {
-    let marked = use_state(Few::<usize, ()>::default);
+    let marked = use_state(BTreeSet::<usize>::default);
     let committed = match &props.verdict {
         Some(RunnerAsk::QuizVerdict { chosen, is_right, .. }) => Some((chosen, *is_right)),
         _ => None,
@@ -41,7 +42,7 @@ pub fn QuizBlock(props: &Props) -> Html {
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             if is_open && !marked.is_empty() {
-                on_do.emit(Ask::ChooseAll { options: marked.keys().copied().collect() });
+                on_do.emit(Ask::ChooseAll { options: marked.iter().copied().collect() });
             }
         })
     };
@@ -119,17 +120,21 @@ fn input_type(marks: Marks) -> &'static str {
     }
 }
 
-fn on_mark(marked: &UseStateHandle<Few<usize, ()>>, marks: Marks, index: usize) -> Callback<Event> {
+fn on_mark(
+    marked: &UseStateHandle<BTreeSet<usize>>,
+    marks: Marks,
+    index: usize,
+) -> Callback<Event> {
     let marked = marked.clone();
     Callback::from(move |event: Event| {
         let input: HtmlInputElement = event.target_unchecked_into();
         let mut next = match marks {
-            Marks::One => Few::default(),
+            Marks::One => BTreeSet::new(),
             Marks::Several => (*marked).clone(),
         };
         match input.checked() {
-            true => next.insert(index, ()),
-            false => next.remove(&index).is_some(),
+            true => next.insert(index),
+            false => next.remove(&index),
         };
         marked.set(next);
     })

@@ -1,6 +1,5 @@
 //! The speed of a served cluster's clock, which is the same for all who use it.
 
-use hashslot_core::words::sort;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
@@ -27,7 +26,7 @@ pub fn SpeedList(props: &Props) -> Html {
     let mut speeds = SPEEDS.to_vec();
     if !speeds.contains(&now) {
         speeds.push(now);
-        sort(&mut speeds);
+        speeds.sort();
     }
     let option = |&speed: &u32| {
         html! { <option selected={speed == now}>{ spoken(speed) }</option> }

@@ -4,7 +4,6 @@
 //! after seconds of silence. So the bar keeps the order and the proportions of time only as far as
 //! the letters stay apart, and the cursor moves evenly between them.
 
-use hashslot_core::words::sort;
 use std::rc::Rc;
 
 use hashslot_core::view::{Direction, Filter, Moment};
@@ -135,7 +134,7 @@ fn silences(shown: &Shown, places: &Places) -> Vec<Html> {
 /// What the letters on the bar stand for.
 fn legend(marks: &[Mark]) -> Vec<Html> {
     let mut moments: Vec<Moment> = marks.iter().map(|mark| mark.moment).collect();
-    sort(&mut moments);
+    moments.sort();
     moments.dedup();
     let entry = |moment: Moment| {
         html! { <span><b>{ moment.letter() }</b>{ "\u{a0}" }{ meaning(moment) }</span> }

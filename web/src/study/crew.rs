@@ -12,7 +12,7 @@ use web_sys::{ErrorEvent, MessageEvent, Worker};
 use yew::Callback;
 
 use crate::carrier::worker_of;
-use crate::wire;
+use crate::{crash, wire};
 
 const WORKERS_MAX: usize = 8;
 const NO_WORKER: &str = "the browser cannot start a worker: check the network, and open the lab in \
@@ -103,7 +103,8 @@ impl Crew {
             listen("error", |event| {
                 Err(match event.dyn_ref::<ErrorEvent>() {
                     Some(error) => {
-                        format!("the work broke off ({}): reload the page", error.message())
+                        crash::report(&error.message());
+                        "the work has stopped because of an error".to_owned()
                     }
                     None => NO_WORKER.to_owned(),
                 })

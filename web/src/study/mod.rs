@@ -1,7 +1,7 @@
 //! The sheet Study: the studies of the core (`hashslot_core::study`), a tab each.
 //!
-//! It is an application of its own, in the program that the page loads only when it is needed. It
-//! gets the run as a text, and never touches the lab. It stays when it is closed, with its results.
+//! It is a Yew application of its own. It gets the run as text and never touches the lab. When it
+//! is closed, it keeps its results.
 //!
 //! - `sheet`: the tabs; `messages`, `compare`, `odds`, `search`, `sweep`, `export`: one each;
 //! - `work`: a study as a component sees it; `crew`: the workers that do its jobs;
@@ -35,38 +35,24 @@ thread_local! {
     static SHEET: RefCell<Option<AppHandle<StudySheet>>> = const { RefCell::new(None) };
 }
 
-/// Shows the sheet. The arguments are those of `components::study_button`.
-#[wasm_bindgen]
-pub fn open_study(
-    run: &str,
-    hint: String,
-    elapsed_us: f64,
-    tell: js_sys::Function,
-) -> Result<(), JsValue> {
-    let props = Props {
-        run: if run.is_empty() { Err(hint) } else { Ok(Run::new(run)) },
-        elapsed: Span::from_micros(elapsed_us as u64),
-        on_show: Callback::from(move |elapsed: Span| {
-            tell.call1(&JsValue::NULL, &(elapsed.micros() as f64).into())
-                .expect_throw("the page listens");
-        }),
-    };
+/// Shows the sheet for a run, or with the reason why there is none. `on_show` seeks the stage.
+pub fn open(run: Result<Run, String>, elapsed: Span, on_show: Callback<Span>) {
+    let props = Props { run, elapsed, on_show };
     SHEET.with_borrow_mut(|sheet| {
         if let Some(sheet) = sheet {
-            sheet.update(props);
-            return Ok(());
+            return sheet.update(props);
         }
-        let root = document().create_element("div")?;
-        body().append_child(&root)?;
-        // The keys of the page behind it are not meant.
+        let root = document().create_element("div").expect("div is a valid tag name");
+        body().append_child(&root).expect("the body accepts a div");
+        // The shortcuts of the page behind the sheet must not fire.
         EventListener::new(&root, "keydown", web_sys::Event::stop_propagation).forget();
         *sheet = Some(yew::Renderer::with_root_and_props(root, props).render());
-        Ok(())
-    })
+    });
 }
 
-/// Does one job, in a worker. Called by `study.js`.
+/// Runs one job in a worker; called by `study.js`. A panic is thrown as an error with its message.
 #[wasm_bindgen]
-pub fn do_job(job: &JsValue) -> JsValue {
+pub fn run_job(job: &JsValue) -> JsValue {
+    std::panic::set_hook(Box::new(|panic| wasm_bindgen::throw_str(&panic.to_string())));
     wire::encode(&wire::decode::<Job>(job).work())
 }

@@ -9,6 +9,7 @@
 //! 3. *Authorization*: where the nodes have a password, the page has the same one (Basic, any
 //!    user). The page's WebSocket may come with a ticket instead, which `worlds.json` brings.
 
+use std::sync::Arc;
 use std::time::Instant;
 
 use axum::extract::{Request, State};
@@ -23,11 +24,11 @@ use super::ticket::Tickets;
 use super::{POLICY, World};
 
 /// What is let in.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Guard {
-    hosts: Vec<String>,
-    secret: Option<String>,
-    tickets: Tickets,
+    pub hosts: Vec<String>,
+    pub secret: Option<String>,
+    tickets: Arc<Tickets>,
 }
 
 /// Lets a request through or answers it, and puts the headers on the answer that hold a page to
@@ -91,7 +92,7 @@ fn text(headers: &HeaderMap, name: header::HeaderName) -> Option<&str> {
 impl Guard {
     /// With further names of this server, and the password if there is one.
     pub fn new(hosts: Vec<String>, secret: Option<String>) -> Guard {
-        Guard { hosts, secret, tickets: Tickets::default() }
+        Guard { hosts, secret, tickets: Arc::default() }
     }
 
     /// A ticket for a page that was let in, where one is needed.

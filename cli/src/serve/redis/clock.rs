@@ -13,7 +13,7 @@ use hashslot_core::words::{Span, Time};
 /// So far behind the clock by the wall's measure that it is set back.
 const BEHIND_MAX: Duration = Duration::from_secs(60);
 /// The slowest and the fastest that there are, in percent.
-const SPEED_PERCENT: std::ops::RangeInclusive<u32> = 10..=100_000;
+pub const SPEED_PERCENT: std::ops::RangeInclusive<u32> = 10..=100_000;
 
 /// Whether there is such a speed. At speed 0, clients are served, but time passes only in steps.
 pub fn is_speed(percent: u32) -> bool {

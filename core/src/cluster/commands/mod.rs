@@ -39,14 +39,10 @@ static NEWER: &[(HasIt, MemberRow)] = &[(
     },
 )];
 
-/// The subcommands of those that move whole slots.
-static OF_WHOLE_SLOTS: &[MemberRow] = if data::IS_WHOLE { transfer::ROWS } else { &[] };
-
 /// Every subcommand that a version has.
 pub(super) fn rows_of(profile: &Profile) -> impl Iterator<Item = &'static MemberRow> {
-    let profile = if data::IS_WHOLE { profile } else { &Profile::REDIS_7_0 };
-    let newer = NEWER.iter().filter(|(has_it, _)| data::IS_WHOLE && has_it(profile));
-    let of_whole_slots = if profile.moves_whole_slots { OF_WHOLE_SLOTS } else { &[] };
+    let newer = NEWER.iter().filter(|(has_it, _)| has_it(profile));
+    let of_whole_slots = if profile.moves_whole_slots { transfer::ROWS } else { &[] };
     rows().chain(newer.map(|(_, row)| row)).chain(of_whole_slots)
 }
 

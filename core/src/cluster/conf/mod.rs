@@ -26,7 +26,7 @@ use kept::Kept;
 pub struct Durable {
     nodes: Kept,
     open: Vec<(Slot, Open<NodeId>)>,
-    pub(super) epochs: Epochs,
+    pub(crate) epochs: Epochs,
 }
 
 /// What a node begins with.
@@ -35,7 +35,7 @@ pub struct Beginning {
     pub(super) peers: Peers,
     pub(super) slots: SlotTable,
     pub(super) open: OpenSlots,
-    pub(super) epochs: Epochs,
+    pub(crate) epochs: Epochs,
     pub(super) saved: Arc<Durable>,
 }
 

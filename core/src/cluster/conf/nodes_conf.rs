@@ -22,7 +22,6 @@ use super::{Durable, Saved};
 use crate::cluster::endpoint::BUS_PORT_DISTANCE;
 use crate::cluster::peers::{Flags, Open};
 use crate::cluster::report::{flag_names, flags_named};
-use crate::data::IS_WHOLE;
 use crate::server::ip_text;
 use crate::words::{Addr, NodeId, Slot, SlotSet};
 
@@ -38,10 +37,7 @@ impl Durable {
         let mut text = String::new();
         for saved in self.nodes.iter() {
             let open = self.open.iter().filter(|_| saved.flags.any(Flags::MYSELF));
-            let more = saved
-                .shard
-                .filter(|_| IS_WHOLE)
-                .map(|shard| format!(",tls-port=0,shard-id={shard}"));
+            let more = saved.shard.map(|shard| format!(",tls-port=0,shard-id={shard}"));
             saved.write(&ip_text(saved.addr), more, open.copied(), &mut text);
             text.push('\n');
         }
@@ -97,7 +93,7 @@ impl Durable {
             id,
             addr: read_addr(fields[1])?,
             hostname: fields[1].split(',').nth(1).filter(|name| !name.is_empty()).map(Into::into),
-            shard: if IS_WHOLE { read_shard(fields[1])? } else { None },
+            shard: read_shard(fields[1])?,
             flags: flags_named(fields[2]).ok_or(Corrupt)?,
             master,
             config_epoch: leading_number(fields[6]),

@@ -10,10 +10,12 @@
 //! node becomes a replica, or the other node is forgotten. They are shown on this node's own line
 //! of CLUSTER NODES and kept in nodes.conf; a slot with both marks shows as migrating only.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use super::PeerIdx;
-use crate::words::{Few, Slot};
+use crate::words::Slot;
 
 /// What an open slot is open for, and the node at the other side.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,9 +38,9 @@ impl<P> Open<P> {
 #[derive(Clone, Debug, Default)]
 pub(in crate::cluster) struct OpenSlots {
     /// To whom each of these slots goes.
-    pub migrating: Few<Slot, PeerIdx>,
+    pub migrating: BTreeMap<Slot, PeerIdx>,
     /// From whom each of these comes.
-    pub importing: Few<Slot, PeerIdx>,
+    pub importing: BTreeMap<Slot, PeerIdx>,
 }
 
 impl OpenSlots {
@@ -59,6 +61,6 @@ impl OpenSlots {
         let importing =
             self.importing.iter().map(|(&slot, &from)| (slot, Open::ImportingFrom(from)));
         let migrating = self.migrating.iter().map(|(&slot, &to)| (slot, Open::MigratingTo(to)));
-        importing.chain(migrating).collect::<Few<_, _>>().into_iter()
+        importing.chain(migrating).collect::<BTreeMap<_, _>>().into_iter()
     }
 }

@@ -3,14 +3,15 @@
 //! In good weather there are none, which is asked for every gossip entry; so they lie apart from
 //! the peers, in a table that is empty then. What counts as a report is told in `failure`.
 
+use std::collections::BTreeMap;
+
 use super::PeerIdx;
-use crate::words::Few;
 
 /// The reports about all nodes.
 #[derive(Clone, Debug, Default)]
 pub struct Reports {
     /// By the node that they are about; nobody has an empty list.
-    about: Few<PeerIdx, Vec<(PeerIdx, u64)>>,
+    about: BTreeMap<PeerIdx, Vec<(PeerIdx, u64)>>,
 }
 
 impl Reports {
@@ -26,7 +27,7 @@ impl Reports {
 
     /// Notes that `by` says so, at `now_ms`; whether it had not said so before.
     pub fn add(&mut self, about: PeerIdx, by: PeerIdx, now_ms: u64) -> bool {
-        let reports = self.about.or_insert(about, Vec::new());
+        let reports = self.about.entry(about).or_default();
         let known = reports.iter_mut().find(|(reporter, _)| *reporter == by);
         let is_new = known.is_none();
         match known {

@@ -6,7 +6,7 @@
 use std::ops::Deref;
 use std::sync::LazyLock;
 
-use super::{Spec, lacking};
+use super::Spec;
 use crate::data::dump::transfer;
 use crate::data::execute::{Call, Done};
 use crate::data::string::{self, float, lcs, range, set};
@@ -41,12 +41,13 @@ impl Row {
     }
 }
 
-/// What every build can do.
-const TABLES: [&[Row]; 6] =
-    [string::ROWS, set::ROWS, keys::ROWS, expire::ROWS, server::ROWS, transfer::ROWS];
-
-/// What only the whole build can do.
-pub(super) const SELDOM: [&[Row]; 34] = [
+const TABLES: [&[Row]; 40] = [
+    string::ROWS,
+    set::ROWS,
+    keys::ROWS,
+    expire::ROWS,
+    server::ROWS,
+    transfer::ROWS,
     range::ROWS,
     rename::ROWS,
     object::ROWS,
@@ -84,26 +85,21 @@ pub(super) const SELDOM: [&[Row]; 34] = [
 ];
 
 /// Commands that came after Redis 7.0, or have more options since, by the versions that have them.
-/// A small build has none.
-pub const NEWER: [&[&[Row]]; 3] = if lacking::IS_WHOLE {
-    [
-        &[hash::expire::ROWS, hash::read::NO_VALUES, zset::read::WITH_SCORE],
-        &[hash::read::NO_VALUES, zset::read::WITH_SCORE, set::IF_EQUAL],
-        &[
-            hash::expire::ROWS,
-            hash::read::NO_VALUES,
-            zset::read::WITH_SCORE,
-            set::IF_EQUAL,
-            set::DELETE_IF_EQUAL,
-        ],
-    ]
-} else {
-    [&[], &[], &[]]
-};
+pub const NEWER: [&[&[Row]]; 3] = [
+    &[hash::expire::ROWS, hash::read::NO_VALUES, zset::read::WITH_SCORE],
+    &[hash::read::NO_VALUES, zset::read::WITH_SCORE, set::IF_EQUAL],
+    &[
+        hash::expire::ROWS,
+        hash::read::NO_VALUES,
+        zset::read::WITH_SCORE,
+        set::IF_EQUAL,
+        set::DELETE_IF_EQUAL,
+    ],
+];
 
 /// All rows, file by file.
 pub fn rows() -> impl Iterator<Item = &'static Row> {
-    TABLES.into_iter().flatten().chain(lacking::seldom_rows())
+    TABLES.into_iter().flatten()
 }
 
 /// The subcommands of a command that are about keys.

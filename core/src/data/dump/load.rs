@@ -19,7 +19,7 @@ use crate::data::set::Set;
 use crate::data::stream::Stream;
 use crate::data::value::Held;
 use crate::data::zset::Zset;
-use crate::data::{IS_WHOLE, Sizes, Value, lacked};
+use crate::data::{Sizes, Value};
 
 const LIST: u8 = 1;
 const SET: u8 = 2;
@@ -47,10 +47,6 @@ pub(super) fn load(reader: &mut Reader<'_>, sizes: &Sizes) -> Option<Value> {
     let form = reader.byte()?;
     let value = match form {
         TYPE_STRING => Value::String(reader.string()?),
-        _ if !IS_WHOLE => {
-            lacked();
-            return None;
-        }
         LIST => list(texts(reader)?, sizes),
         LIST_ZIPLIST => list(ziplist::unpack(&reader.string()?)?, sizes),
         LIST_ZIPLISTS => list(nodes(reader, |_| Some(Node::Packed(ziplist::unpack)))?, sizes),

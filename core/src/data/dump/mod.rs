@@ -63,7 +63,7 @@ pub(in crate::data) fn encode_in(value: &Value, version: u16) -> Bytes {
 }
 
 /// Whether the bytes end as a payload does, whatever it is one of.
-pub(in crate::data) fn is_sealed(payload: &[u8]) -> bool {
+pub fn is_sealed(payload: &[u8]) -> bool {
     verify_footer(payload, RDB_VERSION).is_some()
 }
 

@@ -55,7 +55,7 @@ impl Hash {
     /// A hash of these fields in their order; nothing if one of them is there twice.
     pub fn of(fields: Vec<(Bytes, Bytes)>, sizes: &Sizes) -> Option<Hash> {
         let mut names: Vec<&Bytes> = fields.iter().map(|(field, _)| field).collect();
-        crate::words::sort(&mut names);
+        names.sort();
         if !names.is_sorted_by(|one, next| one < next) {
             return None;
         }

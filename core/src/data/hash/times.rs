@@ -13,7 +13,7 @@ use imbl::{OrdMap, OrdSet};
 
 use super::Hash;
 use crate::data::value::{Held, Kind};
-use crate::data::{Args, Classes, Context, Expiry, IS_WHOLE, Keyspace, Role};
+use crate::data::{Args, Classes, Context, Expiry, Keyspace, Role};
 use crate::words::Time;
 
 /// When the fields of a hash expire, as far as they do.
@@ -24,9 +24,8 @@ pub(super) struct Times {
 }
 
 impl Hash {
-    /// A small build has no such fields.
     fn times(&self) -> Option<&Times> {
-        self.times.as_deref().filter(|_| IS_WHOLE)
+        self.times.as_deref()
     }
 
     /// When a field expires, if it ever does.
@@ -41,7 +40,7 @@ impl Hash {
 
     /// Gives a field that is there a time to live, or takes it away; the one that it had.
     pub fn set_expiry(&mut self, field: &Bytes, expiry: Option<Expiry>) -> Option<Expiry> {
-        if !IS_WHOLE || self.times.is_none() && expiry.is_none() {
+        if self.times.is_none() && expiry.is_none() {
             return None;
         }
         let times = self.times.get_or_insert_default();
@@ -83,7 +82,7 @@ pub fn dated_fields(keyspace: &Keyspace, key: &[u8]) -> Vec<(Bytes, Expiry)> {
 
 /// A master takes the fields out whose time is over, whichever hash they are in.
 pub(in crate::data) fn expire_fields(keyspace: &mut Keyspace, context: &mut Context) {
-    if !IS_WHOLE || context.role != Role::Master {
+    if context.role != Role::Master {
         return;
     }
     let now = context.now;

@@ -6,7 +6,7 @@ use imbl::OrdSet;
 
 use super::large::{Large, is_large};
 use super::{Expiry, Keyspace};
-use crate::data::{IS_WHOLE, Value};
+use crate::data::Value;
 use crate::words::Time;
 
 /// What is noted of a value.
@@ -23,7 +23,7 @@ impl Mark {
 
     pub fn of(value: &Value) -> Mark {
         let due = match value {
-            Value::Hash(hash) if IS_WHOLE => hash.next_expiry(),
+            Value::Hash(hash) => hash.next_expiry(),
             _ => None,
         };
         Mark { is_large: is_large(value), due }
@@ -41,7 +41,7 @@ impl Marked {
     /// Notes what was known of a key's value, and is now.
     pub fn note(&mut self, key: &[u8], before: Mark, after: Mark) {
         self.large.note(key, before.is_large, after.is_large);
-        if !IS_WHOLE || before.due == after.due {
+        if before.due == after.due {
             return;
         }
         let entry = |due: Expiry| (due, Bytes::copy_from_slice(key));
@@ -62,7 +62,7 @@ impl Marked {
 impl Keyspace {
     /// The hash of which a field has expired longest ago, if one has.
     pub fn hash_with_due_fields(&self, now: Time) -> Option<&Bytes> {
-        let (due, key) = self.marked.timed.get_min().filter(|_| IS_WHOLE)?;
+        let (due, key) = self.marked.timed.get_min()?;
         due.is_past(now).then_some(key)
     }
 }

@@ -12,8 +12,8 @@ pub(in crate::data) mod lossless;
 
 use bytes::{Buf, Bytes, BytesMut};
 
+use crate::data::Reply;
 use crate::data::number::{format_double, parse_integer, push_decimal};
-use crate::data::{IS_WHOLE, Reply};
 
 /// Which protocol a client speaks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -324,12 +324,8 @@ fn of_line(kind: u8, line: &[u8]) -> Result<Reply, ProtocolError> {
     })
 }
 
-/// A double, or its digits if it would be written with others. No command of a small build gives
-/// one, so that it can do without the tables for reading them.
+/// A double, or its digits if it would be written with others.
 fn double(digits: String) -> Option<Reply> {
-    if !IS_WHOLE {
-        return Some(Reply::Decimal(digits));
-    }
     let value = digits.parse().ok()?;
     let is_usual = format_double(value) == digits;
     Some(if is_usual { Reply::Double(value) } else { Reply::Decimal(digits) })

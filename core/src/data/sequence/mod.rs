@@ -220,7 +220,7 @@ impl<T> Sequence<T> {
 impl<T: Item> Sequence<T> {
     /// Puts an item at a place, which is at most the length; those behind it move up.
     pub fn insert(&mut self, at: usize, item: T) {
-        debug_assert!(at <= self.len(), "a place is at most the length");
+        assert!(at <= self.len(), "a place is at most the length");
         self.put_by(&mut Before(at), item);
     }
 

@@ -79,8 +79,8 @@ impl<T: Clone> Item for Named<T> {
 }
 
 /// Puts things in the order of a table.
-pub fn sort<T: Clone>(things: &mut Vec<Named<T>>) {
-    crate::words::sort_by(things, |one, other| one.order(other.sign, other.name()));
+pub fn sort<T: Clone>(things: &mut [Named<T>]) {
+    things.sort_by(|one, other| one.order(other.sign, other.name()));
 }
 
 impl<T> Sequence<Named<T>> {

@@ -14,7 +14,6 @@ use crate::data::number::count_argument;
 use crate::data::string::WRITE_GROW;
 use crate::data::value::Held;
 use crate::data::{Classes, Flags, KeyRule, KeySpec, KeyUse, Reply, Row, Sizes, Spec};
-use crate::words::sort_by_key;
 
 /// What the commands that show it have in common.
 const SHOWS: Spec = Spec {
@@ -117,8 +116,8 @@ fn intersection(mut sets: Vec<Set>, sizes: &Sizes) -> Set {
 }
 
 /// The members that are in all sets.
-fn common(sets: &mut Vec<Set>) -> impl Iterator<Item = Bytes> {
-    sort_by_key(sets, Set::len);
+fn common(sets: &mut [Set]) -> impl Iterator<Item = Bytes> {
+    sets.sort_by_key(Set::len);
     let (smallest, others) = sets.split_first().expect(NOT_NONE);
     smallest.iter().filter(|member| others.iter().all(|set| set.contains(member)))
 }

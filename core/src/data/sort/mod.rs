@@ -34,7 +34,6 @@ use super::{
     Begin, Categories, Classes, Find, Flags, Group, KeyRule, KeyUse, Outcome, Reply, Row, Spec,
     Value,
 };
-use crate::words::sort_by;
 
 /// The keys that a pattern leads to.
 const BY_PATTERN: KeyRule = KeyRule {
@@ -227,7 +226,7 @@ fn sorted(call: &mut Call, elements: Vec<Bytes>, options: &Options) -> Result<Ve
         Ok((Weight::of(text, options)?, element))
     };
     let mut weighed = elements.into_iter().map(weigh).collect::<Result<Vec<_>, Reply>>()?;
-    sort_by(&mut weighed, |one, other| match options.direction {
+    weighed.sort_by(|one, other| match options.direction {
         Direction::Up => order(one, other),
         Direction::Down => order(other, one),
     });

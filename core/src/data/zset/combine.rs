@@ -16,7 +16,6 @@ use crate::data::number::{count_argument, integer_argument};
 use crate::data::set::Set;
 use crate::data::string::WRITE_GROW;
 use crate::data::{Flags, KeyRule, KeySpec, KeyUse, Reply, Row, Spec, Value};
-use crate::words::sort_by;
 
 /// What commands that show or count what comes of several keys have in common.
 const SHOW: Spec = Spec {
@@ -297,7 +296,7 @@ impl Combined {
     }
 
     fn smallest_first(&mut self) {
-        sort_by(&mut self.sources, |one, other| one.members.len().cmp(&other.members.len()));
+        self.sources.sort_by_key(|source| source.members.len());
     }
 
     fn union(&mut self) -> Vec<Scored> {
@@ -309,7 +308,7 @@ impl Combined {
         });
         let mut all: Vec<Scored> = weighted.collect();
         // Equal members stay in the order of their sets.
-        sort_by(&mut all, |one, other| one.member.cmp(&other.member));
+        all.sort_by(|one, other| one.member.cmp(&other.member));
         all.dedup_by(|next, one| {
             let is_same = one.member == next.member;
             if is_same {

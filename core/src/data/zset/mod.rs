@@ -28,7 +28,6 @@ use crate::data::sequence::named::{self, Named};
 use crate::data::sequence::{Item, Iter, Sequence};
 use crate::data::value::{Held, Kind};
 use crate::data::{Classes, Dialect, Group, KeySpec, Outcome, Reply, Sizes, Spec};
-use crate::words::sort_by;
 
 /// What most rows of sorted sets have in common.
 const ZSET: Spec = Spec { keys: KeySpec::ONE, group: Group::SortedSet, ..Spec::BLANK };
@@ -230,8 +229,8 @@ fn leave(ranked: &mut Sequence<Scored>, score: f64, member: &[u8]) -> Scored {
 }
 
 /// Puts members in the order of a sorted set.
-fn sort_scored(members: &mut Vec<Scored>) {
-    sort_by(members, |one, other| one.order(other.score, &other.member));
+fn sort_scored(members: &mut [Scored]) {
+    members.sort_by(|one, other| one.order(other.score, &other.member));
 }
 
 /// A score as a listpack keeps it (`util.c: double2ll`).

@@ -42,10 +42,6 @@ impl Tool {
         if is_command(&words) {
             return Ok(Tool::Command(words));
         }
-        // The whole build knows more commands.
-        if !crate::data::IS_WHOLE {
-            crate::data::lacked();
-        }
         let verbs = VERBS.iter().filter(|verb| !is_free_verb(verb.example)).map(|verb| verb.name);
         let help = match nearest(text, verbs) {
             Some(near) => format!("did you mean `{near}`?"),

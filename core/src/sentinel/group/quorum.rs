@@ -8,20 +8,22 @@
 //! each fellow is asked once a second. An answer counts for five seconds. The master is ODOWN while
 //! `quorum` Sentinels think that it is down, this one included. ODOWN is not passed on.
 
+use std::collections::BTreeMap;
+
 use super::election::Vote;
 use super::{Group, MASTER};
 use crate::data::Reply;
 use crate::port::alert::{Alert, Figure, Signal};
 use crate::sentinel::instance::Kind;
 use crate::sentinel::myself::Turn;
-use crate::words::{Addr, Few};
+use crate::words::Addr;
 
 const ASK_MS: u64 = 1_000;
 const VALID_MS: u64 = 5_000;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Quorum {
-    opinions: Few<Addr, Opinion>,
+    opinions: BTreeMap<Addr, Opinion>,
     reached_ms: Option<u64>,
 }
 
@@ -100,7 +102,7 @@ impl Group {
             return;
         };
         let fellow = &self.instances[at];
-        let opinion = self.quorum.opinions.or_insert(fellow.addr(), Opinion::default());
+        let opinion = self.quorum.opinions.entry(fellow.addr()).or_default();
         (opinion.at_ms, opinion.is_down) = (turn.now_ms(), *down == 1);
         if leader == "*" {
             return;

@@ -8,17 +8,18 @@
 //! told again and counts as done. Nobody waits for a replica that is SDOWN. When the time of the
 //! failover is over, all the rest are told at once.
 
+use std::collections::BTreeMap;
+
 use super::Group;
 use crate::port::alert::Signal;
 use crate::sentinel::instance::Kind;
 use crate::sentinel::myself::Turn;
-use crate::words::Few;
 
 const PATIENCE_MS: u64 = 10_000;
 
 /// How far the replicas are that were told, by their places.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Reconf(Few<usize, Progress>);
+pub(super) struct Reconf(BTreeMap<usize, Progress>);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Progress {

@@ -14,7 +14,7 @@ use super::check::{Lack, lack, reads_all_keys};
 use super::log::Refusal;
 use super::selector::{Allowed, Channels};
 use super::user::User;
-use crate::data::{IS_WHOLE, Sight, Spec, glob_matches};
+use crate::data::{Sight, Spec, glob_matches};
 use crate::server::Server;
 use crate::server::client::Client;
 use crate::server::commands;
@@ -28,8 +28,7 @@ pub(in crate::server) fn lack_for_call(
     spec: &Spec,
     args: &[Bytes],
 ) -> Option<Lack> {
-    // Only the whole build can change rules.
-    if !IS_WHOLE || !server.acl.restrains() {
+    if !server.acl.restrains() {
         return None;
     }
     lack(server.acl.user(&client.user)?, spec, args)
@@ -43,9 +42,8 @@ pub(in crate::server) fn sight(
     args: &[Bytes],
 ) -> Sight {
     let user = || server.acl.user(&server.client(conn)?.user);
-    let is_free = !IS_WHOLE
-        || !server.acl.restrains()
-        || user().is_none_or(|user| reads_all_keys(user, spec, args));
+    let is_free =
+        !server.acl.restrains() || user().is_none_or(|user| reads_all_keys(user, spec, args));
     if is_free { Sight::AllKeys } else { Sight::NamedKeys }
 }
 
@@ -84,7 +82,7 @@ pub(in crate::server) fn may_replicate(
 
 /// Keeps that a client could not log in; `said` is the name of its call.
 pub(in crate::server) fn log_login(server: &mut Server, conn: ConnId, said: &[u8], user: &[u8]) {
-    let Some(client) = server.client(conn).filter(|_| IS_WHOLE) else { return };
+    let Some(client) = server.client(conn) else { return };
     let context = context(client);
     let (object, user) = (Bytes::copy_from_slice(said), Bytes::copy_from_slice(user));
     log(server, conn, Refusal { reason: "auth", context, object, user });

@@ -6,10 +6,11 @@
 //! without subcommands, one can allow calls whose first argument is a given word; that ends when a
 //! rule names the command again.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use bytes::Bytes;
 
 use crate::data::{Categories, Spec};
-use crate::words::Few;
 
 /// Whether something may be done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,15 +74,15 @@ pub(super) struct Commands {
     /// What holds for all others.
     usual: Right,
     /// The names of those for which the opposite holds.
-    others: Few<&'static str, ()>,
+    others: BTreeSet<&'static str>,
     /// The first arguments with which forbidden commands may be said.
-    firsts: Few<&'static str, Vec<Bytes>>,
+    firsts: BTreeMap<&'static str, Vec<Bytes>>,
 }
 
 impl Commands {
     /// The same for all commands.
     pub fn all(usual: Right) -> Commands {
-        Commands { usual, others: Few::default(), firsts: Few::default() }
+        Commands { usual, others: BTreeSet::new(), firsts: BTreeMap::default() }
     }
 
     pub fn usual(&self) -> Right {
@@ -116,7 +117,7 @@ impl Commands {
             if right == self.usual {
                 self.others.remove(&spec.name);
             } else {
-                self.others.insert(spec.name, ());
+                self.others.insert(spec.name);
             }
         }
     }
@@ -126,7 +127,7 @@ impl Commands {
     }
 
     pub fn allow_first(&mut self, spec: &'static Spec, first: Bytes) {
-        let firsts = self.firsts.or_insert(spec.name, Vec::new());
+        let firsts = self.firsts.entry(spec.name).or_default();
         if !firsts.iter().any(|known| is(known, &first)) {
             firsts.push(first);
         }

@@ -26,13 +26,13 @@ mod selector;
 mod sha256;
 mod user;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
 
 use super::Config;
 use super::login::Login;
-use crate::words::Few;
 
 pub(in crate::server) use check::Lack;
 use log::Log;
@@ -42,7 +42,7 @@ use user::{Passwords, State, User};
 pub(super) const DEFAULT_USER: Bytes = Bytes::from_static(b"default");
 
 /// Users by name.
-pub type Users = Few<Bytes, Arc<User>>;
+pub type Users = BTreeMap<Bytes, Arc<User>>;
 
 /// The users of a server, and who was refused.
 #[derive(Clone, Debug)]

@@ -15,7 +15,7 @@ use super::{DEFAULT_USER, check, describe};
 use crate::data::{self, Categories, Flags, Group, Reply, Spec};
 use crate::server::Server;
 use crate::server::commands::{
-    self, ADMIN, ANY_DATA, CONNECTED, Done, Run, ServerRow, catalogue, help, seldom, typed,
+    self, ADMIN, ANY_DATA, CONNECTED, Done, Run, ServerRow, catalogue, help, typed,
     wrong_subcommand,
 };
 use crate::server::connection::Answer;
@@ -32,7 +32,7 @@ const fn common(spec: Spec) -> Spec {
     Spec { flags: ANY_DATA.with(Flags::NOSCRIPT), ..spec }
 }
 
-pub(in crate::server) const ROWS: &[ServerRow] = &seldom([
+pub(in crate::server) const ROWS: &[ServerRow] = &[
     ServerRow {
         spec: common(spec("acl|cat", -2, "[category]", "The categories, or the commands in one.")),
         run: Run::Asks(|_, mode, _, args| categories(mode, args)),
@@ -97,7 +97,7 @@ pub(in crate::server) const ROWS: &[ServerRow] = &seldom([
             Ok(Reply::Bulk(server.client(conn).expect(CONNECTED).user.clone()))
         }),
     },
-]);
+];
 
 const fn no_file() -> Run {
     Run::Reply(|_, _, _| {
@@ -130,7 +130,7 @@ fn set(server: &mut Server, mode: &mut dyn Mode, conn: ConnId, args: &[Bytes]) -
     if has_spaces(name) {
         return Err(Reply::error("ERR Usernames can't contain spaces or null characters"));
     }
-    let everywhere = server.config.shown.get(&"acl-pubsub-default").is_some();
+    let everywhere = server.config.shown.contains_key("acl-pubsub-default");
     let channels = if everywhere { Allowed::All } else { Allowed::NOTHING };
     let basis = Basis { table: table(mode), channels };
     let before = server.acl.user(name);

@@ -6,9 +6,9 @@ use bytes::Bytes;
 
 use super::client;
 use super::{Command, ServerRow};
-use crate::data::{IS_WHOLE, NEWER, Row, Spec};
+use crate::data::{NEWER, Row, Spec};
 
-const SINCE_7_2: &[&[ServerRow]] = if IS_WHOLE { &[client::SINCE_7_2] } else { &[] };
+const SINCE_7_2: &[&[ServerRow]] = &[client::SINCE_7_2];
 
 /// The tables of one version.
 #[derive(Clone, Copy)]
@@ -34,13 +34,11 @@ impl Additions {
 
     /// The commands about keys.
     pub fn rows(self) -> impl Iterator<Item = &'static Row> {
-        let tables = if IS_WHOLE { self.data } else { &[] };
-        tables.iter().copied().flatten()
+        self.data.iter().copied().flatten()
     }
 
     fn server_rows(self) -> impl Iterator<Item = &'static ServerRow> {
-        let tables = if IS_WHOLE { self.server } else { &[] };
-        tables.iter().copied().flatten()
+        self.server.iter().copied().flatten()
     }
 
     pub fn specs(self) -> impl Iterator<Item = &'static Spec> {

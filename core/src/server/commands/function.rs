@@ -8,7 +8,7 @@ use bytes::Bytes;
 
 use crate::data::{Flags, Function, Group, Libraries, Library, Reply, Spec, glob_matches};
 use crate::server::Server;
-use crate::server::commands::{ANY_DATA, Run, ServerRow, help, seldom, typed, wrong_subcommand};
+use crate::server::commands::{ANY_DATA, Run, ServerRow, help, typed, wrong_subcommand};
 use crate::server::script::busy::{self, Kind};
 use crate::server::script::functions::{self, Taken};
 use crate::words::ConnId;
@@ -31,7 +31,7 @@ const fn adds(spec: Spec) -> Spec {
 
 const EVERYWHERE: &[&str] = &["request_policy:all_shards", "response_policy:all_succeeded"];
 
-pub(in crate::server) const ROWS: &[ServerRow] = &seldom([
+pub(in crate::server) const ROWS: &[ServerRow] = &[
     ServerRow {
         spec: spec(
             "function|list",
@@ -94,7 +94,7 @@ pub(in crate::server) const ROWS: &[ServerRow] = &seldom([
         },
         run: Run::Reply(|_, _, _| Ok(help::lines(help::FUNCTION))),
     },
-]);
+];
 
 fn list(server: &Server, mut words: &[Bytes]) -> Result<Reply, Reply> {
     let (mut pattern, mut with_code) = (None, false);

@@ -4,7 +4,7 @@
 //! Redis 7.0, those that are left out here included.
 
 use crate::data::{Group, Reply, Spec};
-use crate::server::commands::{ANY_DATA, Run, ServerRow, seldom};
+use crate::server::commands::{ANY_DATA, Run, ServerRow};
 
 /// A text as a reply: a line to each.
 pub fn lines(text: &'static str) -> Reply {
@@ -23,15 +23,15 @@ pub(in crate::server) const OF_OBJECT: &[ServerRow] = &[ServerRow {
     run: Run::Reply(|_, _, _| Ok(lines(OBJECT))),
 }];
 
-pub(in crate::server) const OF_XGROUP: &[ServerRow] = &seldom([ServerRow {
+pub(in crate::server) const OF_XGROUP: &[ServerRow] = &[ServerRow {
     spec: spec("xgroup|help", Group::Stream, "5.0.0"),
     run: Run::Reply(|_, _, _| Ok(lines(XGROUP))),
-}]);
+}];
 
-pub(in crate::server) const OF_XINFO: &[ServerRow] = &seldom([ServerRow {
+pub(in crate::server) const OF_XINFO: &[ServerRow] = &[ServerRow {
     spec: spec("xinfo|help", Group::Stream, "5.0.0"),
     run: Run::Reply(|_, _, _| Ok(lines(XINFO))),
-}]);
+}];
 
 pub(in crate::server) const PUBSUB: &str = "\
 PUBSUB <subcommand> [<arg> [value] [opt] ...]. Subcommands are:

@@ -7,10 +7,10 @@ use bytes::Bytes;
 
 use crate::data::{self, Flags, Group, Reply, Spec};
 use crate::server::Server;
-use crate::server::commands::{Run, ServerRow, seldom};
+use crate::server::commands::{Run, ServerRow};
 use crate::words::ConnId;
 
-pub(in crate::server) const ROWS: &[ServerRow] = &seldom([ServerRow {
+pub(in crate::server) const ROWS: &[ServerRow] = &[ServerRow {
     spec: Spec {
         name: "lolwut",
         arity: -1,
@@ -22,7 +22,7 @@ pub(in crate::server) const ROWS: &[ServerRow] = &seldom([ServerRow {
         ..Spec::BLANK
     },
     run: Run::Reply(lolwut),
-}]);
+}];
 
 fn lolwut(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     if let [_, word, version, ..] = args

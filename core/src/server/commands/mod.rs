@@ -52,16 +52,6 @@ pub(in crate::server) enum Run {
     Asks(fn(&mut Server, &mut dyn Mode, ConnId, &[Bytes]) -> Done),
 }
 
-/// Rows that are seldom needed: a small build has their words only (`data::lacked`).
-pub(in crate::server) const fn seldom<const N: usize>(mut rows: [ServerRow; N]) -> [ServerRow; N] {
-    let mut at = 0;
-    while at < N && !data::IS_WHOLE {
-        rows[at].run = Run::Reply(|_, _, _| Err(data::lacked()));
-        at += 1;
-    }
-    rows
-}
-
 /// A command of any table.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::server) enum Command {
@@ -137,9 +127,7 @@ pub fn specs() -> impl Iterator<Item = &'static Spec> {
 /// that may be in a stream of writes.
 pub(in crate::server) fn find(args: &[Bytes], mode: Option<&dyn Mode>) -> Result<Command, Reply> {
     let name = args.first().expect("a call has a name");
-    if data::IS_WHOLE
-        && let Some(mode) = mode.filter(|mode| !mode.keeps(name))
-    {
+    if let Some(mode) = mode.filter(|mode| !mode.keeps(name)) {
         return mode.find(args).map(Command::Mode);
     }
     if let Some(command) = mode.and_then(|mode| mode.additions().find(args)) {

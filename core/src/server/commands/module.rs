@@ -4,7 +4,7 @@
 //! `module.c: moduleCommand`). How we differ: there are no modules.
 
 use crate::data::{Flags, Group, Reply, Spec};
-use crate::server::commands::{ADMIN_WITH_DATA, Run, ServerRow, help, seldom};
+use crate::server::commands::{ADMIN_WITH_DATA, Run, ServerRow, help};
 
 const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'static str) -> Spec {
     Spec { name, arity, usage, summary, group: Group::Server, ..Spec::BLANK }
@@ -33,7 +33,7 @@ const fn not_allowed() -> Run {
     })
 }
 
-pub(in crate::server) const ROWS: &[ServerRow] = &seldom([
+pub(in crate::server) const ROWS: &[ServerRow] = &[
     ServerRow {
         spec: Spec {
             flags: Flags::ADMIN.with(Flags::NOSCRIPT),
@@ -61,4 +61,4 @@ pub(in crate::server) const ROWS: &[ServerRow] = &seldom([
         spec: help::spec("module|help", Group::Server, "5.0.0"),
         run: Run::Reply(|_, _, _| Ok(help::lines(help::MODULE))),
     },
-]);
+];

@@ -6,7 +6,7 @@
 
 use bytes::Bytes;
 
-use crate::data::{self, Flags, Group, IS_WHOLE, Reply, Spec};
+use crate::data::{Flags, Group, Reply, Spec};
 use crate::server::Server;
 use crate::server::commands::{Run, ServerRow};
 use crate::server::replication::{own_role, swap_roles};
@@ -44,12 +44,12 @@ fn fail_over(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply,
             "ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.",
         ));
     }
-    if IS_WHOLE { swap_roles::command(server, conn, args) } else { Err(data::lacked()) }
+    swap_roles::command(server, conn, args)
 }
 
 fn replicate(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     if server.config.cluster_enabled.is_on() {
         return Err(Reply::error("ERR REPLICAOF not allowed in cluster mode."));
     }
-    if IS_WHOLE { own_role::command(server, conn, args) } else { Err(data::lacked()) }
+    own_role::command(server, conn, args)
 }

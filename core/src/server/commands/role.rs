@@ -1,6 +1,6 @@
 //! ROLE and HELLO (Redis 7.0, `replication.c: roleCommand`, `networking.c: helloCommand`).
 
-use crate::data::{IS_WHOLE, Reply};
+use crate::data::Reply;
 use crate::server::Server;
 use crate::server::commands::CONNECTED;
 use crate::server::replication::LinkPhase;
@@ -56,7 +56,7 @@ pub(in crate::server) fn hello(server: &Server, conn: ConnId) -> Reply {
         field("role", Reply::bulk(if replica { "replica" } else { "master" })),
         field("modules", Reply::Array(modules.collect())),
     ];
-    if IS_WHOLE && server.config.sentinel.is_on() {
+    if server.config.sentinel.is_on() {
         fields.retain(|(name, _)| *name != Reply::bulk("role"));
     }
     Reply::Map(fields)

@@ -22,11 +22,13 @@ pub mod version;
 pub use value::Switch;
 pub(super) use value::parse_size;
 
+use std::collections::BTreeMap;
+
 use super::acl::Users;
 use super::memory::policy::{Order, Policy};
 use super::persistence::Fsync;
 use crate::data::{Classes, Integers, Sizes, Uses};
-use crate::words::{Addr, Few};
+use crate::words::Addr;
 use value::Entry;
 
 /// The settings of one node.
@@ -115,7 +117,7 @@ pub struct Config {
     pub users: Users,
     /// Values of which nothing depends, and those beyond what makes a difference, as they are
     /// shown.
-    pub shown: Few<&'static str, String>,
+    pub shown: BTreeMap<&'static str, String>,
 }
 
 /// What `cluster-preferred-endpoint-type` names.
@@ -177,7 +179,7 @@ impl Default for Config {
             save: String::new(),
             shutdown_timeout_s: 10,
             users: Users::default(),
-            shown: Few::default(),
+            shown: BTreeMap::default(),
         }
     }
 }

@@ -10,7 +10,7 @@ use std::fmt;
 use super::broken_rule::BrokenRule;
 use super::speech::Speech;
 use super::version::Version;
-use crate::data::{self, Dialect, IS_WHOLE};
+use crate::data::Dialect;
 use crate::server::Additions;
 
 /// The rules of one version.
@@ -214,14 +214,8 @@ impl Profile {
         ..Profile::VALKEY_8_1
     };
 
-    /// The rules of a version. A small build has only those of Redis 7.0, and asks for the whole.
+    /// The rules of a version.
     pub fn of(version: Version) -> Profile {
-        if !IS_WHOLE {
-            if version != Version::default() {
-                data::lacked();
-            }
-            return Profile::REDIS_7_0;
-        }
         match version {
             Version::Redis7 => Profile::REDIS_7_0,
             Version::Redis8 => Profile::REDIS_8_0,
@@ -244,12 +238,8 @@ impl Profile {
         ms * fixed_ms / self.election_delay_ms
     }
 
-    /// The same rules but one. A small build breaks none, and asks for the whole.
+    /// The same rules but one.
     pub fn breaking(self, broken: Option<BrokenRule>) -> Profile {
-        if !IS_WHOLE && broken.is_some() {
-            data::lacked();
-            return self;
-        }
         Profile { broken, ..self }
     }
 

@@ -206,8 +206,8 @@ pub(super) static ROWS: &[Row] = &[
     alias(
         "slaveof",
         own("replicaof", |server| match server.config.replica_of {
-            Some(master) if crate::data::IS_WHOLE => format!("{} {}", master.ip, master.port),
-            Some(_) | None => String::new(),
+            Some(master) => format!("{} {}", master.ip, master.port),
+            None => String::new(),
         }),
     ),
     alias(

@@ -23,7 +23,7 @@ use crate::port::Effect;
 use crate::port::fact::Fact;
 use crate::server::Server;
 use crate::server::commands::help::lines;
-use crate::server::commands::{ADMIN, Done, Run, ServerRow, seldom, wrong_subcommand};
+use crate::server::commands::{ADMIN, Done, Run, ServerRow, wrong_subcommand};
 use crate::server::connection::Answer;
 use crate::server::mode::Mode;
 use crate::server::script::Denied;
@@ -32,7 +32,7 @@ use internals::{debug_internals, is_fault};
 use keys::debug_keys;
 use reply::debug_protocol;
 
-pub(in crate::server) const ROWS: &[ServerRow] = &seldom([ServerRow {
+pub(in crate::server) const ROWS: &[ServerRow] = &[ServerRow {
     spec: Spec {
         name: "debug",
         arity: -2,
@@ -47,7 +47,7 @@ pub(in crate::server) const ROWS: &[ServerRow] = &seldom([ServerRow {
         ..Spec::BLANK
     },
     run: Run::Asks(debug),
-}]);
+}];
 
 fn debug(server: &mut Server, mode: &mut dyn Mode, conn: ConnId, args: &[Bytes]) -> Done {
     let is = |place: usize, word: &str| args[place].eq_ignore_ascii_case(word.as_bytes());

@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::{Series, doctor, graph};
 use crate::data::{Flags, Group, Reply, Spec};
 use crate::server::Server;
-use crate::server::commands::{ADMIN, ANY_DATA, Run, ServerRow, help, seldom, typed};
+use crate::server::commands::{ADMIN, ANY_DATA, Run, ServerRow, help, typed};
 
 const EVERY_NODE: &[&str] = &["request_policy:all_nodes", "response_policy:all_succeeded"];
 const EACH_ITS_OWN: &[&str] =
@@ -18,7 +18,7 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str, flags: Flags)
     Spec { name, arity, usage, flags, tips: EACH_ITS_OWN, ..COMMON }
 }
 
-pub(in crate::server) const ROWS: &[ServerRow] = &seldom([
+pub(in crate::server) const ROWS: &[ServerRow] = &[
     ServerRow {
         spec: spec("latency|latest", 2, "", ADMIN),
         run: Run::Reply(|server, _, _| Ok(latest(server))),
@@ -56,7 +56,7 @@ pub(in crate::server) const ROWS: &[ServerRow] = &seldom([
         spec: spec("latency|help", 2, "", ANY_DATA).tips(&[]),
         run: Run::Reply(|_, _, _| Ok(help::lines(help::LATENCY))),
     },
-]);
+];
 
 fn series<'a>(server: &'a Server, event: &[u8]) -> Option<&'a Series> {
     let mut all = server.latency.0.iter();
@@ -86,8 +86,7 @@ fn reset(server: &mut Server, named: &[Bytes]) -> Reply {
     let is_named = |event: &str| {
         named.is_empty() || named.iter().any(|name| name.eq_ignore_ascii_case(event.as_bytes()))
     };
-    let gone: Vec<&'static str> =
-        events.iter().map(|(event, _)| *event).filter(|event| is_named(event)).collect();
+    let gone: Vec<&'static str> = events.keys().copied().filter(|event| is_named(event)).collect();
     gone.iter().for_each(|event| drop(events.remove(event)));
     Reply::Integer(gone.len() as i64)
 }

@@ -76,11 +76,11 @@ pub(super) fn report(server: &Server) -> String {
         let _ = writeln!(text, "{}. {event}: {summary}", place + 1);
     }
     text.push_str("\nI have a few advices for you:\n\n");
-    if events.contains(&"command") {
+    if events.contains_key(&"command") {
         text.push_str(&about_slow_log(server, least_ms));
     }
     for (about, advice) in ADVICE {
-        if about.iter().any(|event| events.contains(event)) {
+        if about.iter().any(|event| events.contains_key(event)) {
             text.push_str(advice);
         }
     }

@@ -5,7 +5,9 @@
 //! precision. HISTOGRAM tells how many calls took up to 1, 2, 4 microseconds and so on. Calls that
 //! took no time count as one nanosecond.
 
-use crate::words::{Few, Span};
+use std::collections::BTreeMap;
+
+use crate::words::Span;
 
 const DIGITS: u32 = 8;
 const LEAST_LEVEL: u32 = 10;
@@ -14,12 +16,12 @@ const NS_MAX: u64 = 1_000_000_000;
 
 /// The calls that took time, by how long they did.
 #[derive(Clone, Debug, Default)]
-pub(in crate::server) struct Times(Few<(&'static str, u64), u64>);
+pub(in crate::server) struct Times(BTreeMap<(&'static str, u64), u64>);
 
 impl Times {
     pub fn add(&mut self, command: &'static str, taken: Span) {
         let ns = (taken.micros() * 1_000).clamp(1, NS_MAX);
-        *self.0.or_insert((command, rounded(ns)), 0) += 1;
+        *self.0.entry((command, rounded(ns))).or_default() += 1;
     }
 
     /// The times of a command that ran so often, as pairs of nanoseconds and calls.

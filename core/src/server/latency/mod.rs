@@ -14,17 +14,18 @@ mod doctor;
 mod graph;
 pub(in crate::server) mod histogram;
 
+use std::collections::BTreeMap;
 use std::collections::VecDeque;
 
 use super::Server;
-use crate::words::{Few, Span};
+use crate::words::Span;
 pub(in crate::server) use command::ROWS;
 
 const SAMPLES_MAX: usize = 160;
 
 /// What held the process up.
 #[derive(Clone, Debug, Default)]
-pub(in crate::server) struct Latency(Few<&'static str, Series>);
+pub(in crate::server) struct Latency(BTreeMap<&'static str, Series>);
 
 /// The samples of one event, the oldest first.
 #[derive(Clone, Debug, Default)]
@@ -60,7 +61,7 @@ pub(in crate::server) fn watch(server: &mut Server, event: &'static str, taken: 
     let taken_ms = taken.millis();
     if least_ms > 0 && taken_ms >= least_ms {
         let at_s = (server.now + taken).seconds();
-        server.latency.0.or_insert(event, Series::default()).add(Sample { at_s, taken_ms });
+        server.latency.0.entry(event).or_default().add(Sample { at_s, taken_ms });
     }
 }
 

@@ -10,7 +10,7 @@
 use super::{FUNCTIONS, Figures};
 use crate::data::{Group, Reply, Spec, TIE_TO_SLOT};
 use crate::server::Server;
-use crate::server::commands::{ANY_DATA, Run, ServerRow, help, seldom};
+use crate::server::commands::{ANY_DATA, Run, ServerRow, help};
 
 const TOLD_OF_ALL: &[&str] =
     &["nondeterministic_output", "request_policy:all_shards", "response_policy:special"];
@@ -21,7 +21,7 @@ const fn spec(name: &'static str, summary: &'static str) -> Spec {
     Spec { name, summary, ..COMMON }
 }
 
-pub(in crate::server) const ROWS: &[ServerRow] = &seldom([
+pub(in crate::server) const ROWS: &[ServerRow] = &[
     ServerRow {
         spec: spec("memory|stats", "What takes how much memory."),
         run: Run::Reply(|server, _, _| Ok(stats(server))),
@@ -46,7 +46,7 @@ pub(in crate::server) const ROWS: &[ServerRow] = &seldom([
         },
         run: Run::Reply(|_, _, _| Ok(help::lines(help::MEMORY))),
     },
-]);
+];
 
 fn stats(server: &Server) -> Reply {
     let figures = Figures::of(server);

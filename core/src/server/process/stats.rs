@@ -5,9 +5,11 @@
 //! counts when it runs, one that was refused does not; an error counts under its first word. Rates
 //! are the mean of the last sixteen ticks. How we differ: calls take the time that `latency` says.
 
+use std::collections::BTreeMap;
+
 use crate::data::{Reply, Seen};
 use crate::server::latency::histogram::Times;
-use crate::words::{Few, Span};
+use crate::words::Span;
 
 /// What is counted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,10 +41,8 @@ const STATS: usize = Stat::Rejected as usize + 1;
 #[derive(Clone, Debug, Default)]
 pub(in crate::server) struct Stats {
     counts: [u64; STATS],
-    errors: Few<String, u64>,
-    commands: Few<&'static str, Calls>,
-    /// Where the command is that ran last; mostly it runs again.
-    last: usize,
+    errors: BTreeMap<String, u64>,
+    commands: BTreeMap<&'static str, Calls>,
     times: Times,
     rates: Rates,
     /// Changes of keys; a reset of the counters leaves them.
@@ -98,7 +98,7 @@ impl Stats {
     /// A call that was refused before it ran; its name, if there is such a command.
     pub(in crate::server) fn refused(&mut self, command: Option<&'static str>, error: &Reply) {
         if let Some(command) = command {
-            self.commands.or_insert(command, Calls::default()).refused += 1;
+            self.commands.entry(command).or_default().refused += 1;
         }
         self.count_error(error);
     }
@@ -106,8 +106,7 @@ impl Stats {
     /// A call that ran. What the keys were asked counts only for those that read.
     pub(in crate::server) fn ran(&mut self, command: &'static str, reply: &Reply, seen: Seen) {
         self.count(Stat::Commands);
-        let (last, calls) = self.commands.or_insert_near(self.last, command, Calls::default());
-        self.last = last;
+        let calls = self.commands.entry(command).or_default();
         calls.run += 1;
         calls.failed += u64::from(reply.is_error());
         self.count_error(reply);
@@ -118,7 +117,7 @@ impl Stats {
 
     /// A call that ran took time.
     pub(in crate::server) fn took(&mut self, command: &'static str, span: Span) {
-        let calls = self.commands.or_insert(command, Calls::default());
+        let calls = self.commands.entry(command).or_default();
         calls.took = calls.took + span;
         self.times.add(command, span);
     }
@@ -129,13 +128,13 @@ impl Stats {
 
     /// A call that ran and was answered later, with an error.
     pub(in crate::server) fn failed(&mut self, command: &'static str, error: &Reply) {
-        self.commands.or_insert(command, Calls::default()).failed += 1;
+        self.commands.entry(command).or_default().failed += 1;
         self.count_error(error);
     }
 
     /// A call failed with an error that was counted when another call gave it.
     pub(in crate::server) fn failed_as_another(&mut self, command: &'static str) {
-        self.commands.or_insert(command, Calls::default()).failed += 1;
+        self.commands.entry(command).or_default().failed += 1;
     }
 
     fn count_error(&mut self, reply: &Reply) {
@@ -143,7 +142,7 @@ impl Stats {
         let Reply::Error(text) = reply else { return };
         self.count(Stat::Errors);
         let code = text.find(' ').filter(|&end| end < CODE_MAX).map_or("ERR", |end| &text[..end]);
-        *self.errors.or_insert(code.to_owned(), 0) += 1;
+        *self.errors.entry(code.to_owned()).or_default() += 1;
     }
 
     pub(in crate::server) fn errors(&self) -> impl Iterator<Item = (&str, u64)> {

@@ -124,7 +124,7 @@ fn sync(server: &mut Server, conn: ConnId, asked: Asked, want: Option<(ReplId, u
     if server.replication.has_replica(conn) {
         return Ok(Answer::Nothing);
     }
-    if server.swap.get().is_some() {
+    if server.swap.is_some() {
         return Err(Reply::error("NOMASTERLINK Can't SYNC while failing over"));
     }
     if server.replication.source.is_some() && !server.replication.is_connected() {

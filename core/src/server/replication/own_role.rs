@@ -22,7 +22,7 @@ pub(in crate::server) fn command(
     conn: ConnId,
     args: &[Bytes],
 ) -> Result<Reply, Reply> {
-    if server.swap.get().is_some() {
+    if server.swap.is_some() {
         return Err(Reply::error("ERR REPLICAOF not allowed while failing over."));
     }
     let enabled = format!("enabled (user request from '{}')", server.line_of(conn));

@@ -13,7 +13,7 @@ use bytes::Bytes;
 
 use super::attached::Replica;
 use super::own_role::{become_master, become_replica, note_role};
-use crate::data::{self, IfWhole, Reply};
+use crate::data::{self, Reply};
 use crate::port::fact::{Fact, Reassignment};
 use crate::port::notice::Notice;
 use crate::port::stream::ReplId;
@@ -45,13 +45,13 @@ pub(in crate::server) fn command(
     args: &[Bytes],
 ) -> Result<Reply, Reply> {
     if matches!(args, [_, word] if word.eq_ignore_ascii_case(b"abort")) {
-        server.swap.get().ok_or_else(|| Reply::error("ERR No failover in progress."))?;
+        server.swap.as_ref().ok_or_else(|| Reply::error("ERR No failover in progress."))?;
         abort_swap(server, "Failover manually aborted");
         return Ok(Reply::ok());
     }
     let swap = plan(server, conn, &read_wish(&args[1..])?);
     let swap = swap.map_err(|why| Reply::error(format!("ERR FAILOVER {why}.")))?;
-    server.swap.fill(|| swap);
+    server.swap = Some(swap);
     note_role(server, Reassignment::SwapBegun, format!("FAILOVER requested to {}.", swap.target()));
     server.pause_clients(Purpose::Failover, Kind::Writes, u64::MAX);
     Ok(Reply::ok())
@@ -91,7 +91,7 @@ fn plan(server: &Server, conn: ConnId, wish: &Wish) -> Result<Swap, &'static str
         replicas().find(|replica| replica.addr == addr)
     });
     let obstacles = [
-        (server.swap.get().is_some(), "already in progress"),
+        (server.swap.is_some(), "already in progress"),
         (server.is_replica(), "is not valid when server is a replica"),
         (replicas().next().is_none(), "requires connected replicas"),
         (
@@ -116,7 +116,7 @@ impl Swap {
 
 /// `master_failover_state` in INFO.
 pub(in crate::server) fn swap_state(server: &Server) -> &'static str {
-    match server.swap.get() {
+    match server.swap.as_ref() {
         None => "no-failover",
         Some(_) if server.is_replica() => "failover-in-progress",
         Some(_) => "waiting-for-sync",
@@ -125,7 +125,7 @@ pub(in crate::server) fn swap_state(server: &Server) -> &'static str {
 
 /// Rules 1 and 2.
 pub(in crate::server) fn advance_swap(server: &mut Server) {
-    let Some(&swap) = server.swap.get() else { return };
+    let Some(swap) = server.swap else { return };
     if server.is_replica() {
         return;
     }
@@ -142,7 +142,7 @@ pub(in crate::server) fn advance_swap(server: &mut Server) {
         (false, _, None) => return,
     };
     let swap = Swap { with: Some(to), ..swap };
-    server.swap.fill(|| swap);
+    server.swap = Some(swap);
     let line = format!("{lead} {} {why}, failing over.", swap.target());
     let scope =
         server.out.begin(Fact::Reassigned { how: Reassignment::Follows(to), line: line.into() });
@@ -168,7 +168,7 @@ pub(in crate::server) fn accept_swap(server: &mut Server, conn: ConnId, replid: 
 }
 
 pub(in crate::server) fn abort_swap(server: &mut Server, why: &str) {
-    let Some(swap) = server.swap.get() else { return };
+    let Some(swap) = server.swap.as_ref() else { return };
     let line = format!("FAILOVER to {} aborted: {why}", swap.target());
     note_role(server, Reassignment::SwapAborted, line);
     become_master(server);
@@ -176,6 +176,6 @@ pub(in crate::server) fn abort_swap(server: &mut Server, why: &str) {
 }
 
 pub(in crate::server) fn end_swap(server: &mut Server) {
-    server.swap = IfWhole::NONE;
+    server.swap = None;
     server.unpause_clients(Purpose::Failover);
 }

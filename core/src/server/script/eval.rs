@@ -15,7 +15,7 @@ use super::shebang;
 use super::start::{Order, start};
 use crate::data::{self, Flags, Group, KeyRule, KeyUse, Reply, Spec};
 use crate::server::Server;
-use crate::server::commands::{ANY_DATA, Asked, Done, Run as Runs, ServerRow, help, seldom};
+use crate::server::commands::{ANY_DATA, Asked, Done, Run as Runs, ServerRow, help};
 use crate::server::mode::Mode;
 use crate::words::ConnId;
 
@@ -56,7 +56,7 @@ pub(super) const fn runs_reading(spec: Spec) -> Spec {
 const OF_TEXT: &str = "script numkeys [key [key ...]] [arg [arg ...]]";
 const OF_DIGEST: &str = "sha1 numkeys [key [key ...]] [arg [arg ...]]";
 
-pub(in crate::server) const ROWS: &[ServerRow] = &seldom([
+pub(in crate::server) const ROWS: &[ServerRow] = &[
     ServerRow {
         spec: runs(spec("eval", -3, OF_TEXT, "Run a script.")),
         run: Runs::Asks(|server, mode, conn, args| eval(server, mode, conn, args, Rights::Write)),
@@ -79,11 +79,11 @@ pub(in crate::server) const ROWS: &[ServerRow] = &seldom([
         },
         run: Runs::Asks(|server, mode, conn, args| known(server, mode, conn, args, Rights::Read)),
     },
-]);
+];
 
 const EVERY_NODE: &[&str] = &["request_policy:all_nodes", "response_policy:all_succeeded"];
 
-pub(in crate::server) const OF_SCRIPT: &[ServerRow] = &seldom([
+pub(in crate::server) const OF_SCRIPT: &[ServerRow] = &[
     ServerRow {
         spec: spec("script|debug", 3, "<YES|SYNC|NO>", "Debug scripts, which is not possible.")
             .since("3.2.0"),
@@ -126,7 +126,7 @@ pub(in crate::server) const OF_SCRIPT: &[ServerRow] = &seldom([
         },
         run: Runs::Reply(|_, _, _| Ok(help::lines(help::SCRIPT))),
     },
-]);
+];
 
 fn debug(_: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
     match &*args[2].to_ascii_lowercase() {

@@ -13,7 +13,7 @@ use super::run::Rights;
 use super::start::{Order, start};
 use crate::data::{Group, Reply, Spec, parse_integer};
 use crate::server::Server;
-use crate::server::commands::{Done, Run as Runs, ServerRow, seldom};
+use crate::server::commands::{Done, Run as Runs, ServerRow};
 use crate::server::mode::Mode;
 use crate::words::ConnId;
 
@@ -28,7 +28,7 @@ const fn spec(name: &'static str, summary: &'static str) -> Spec {
     Spec { name, summary, ..COMMON }
 }
 
-pub(in crate::server) const ROWS: &[ServerRow] = &seldom([
+pub(in crate::server) const ROWS: &[ServerRow] = &[
     ServerRow {
         spec: runs(spec("fcall", "Call a function.")),
         run: Runs::Asks(|server, mode, conn, args| fcall(server, mode, conn, args, Rights::Write)),
@@ -37,7 +37,7 @@ pub(in crate::server) const ROWS: &[ServerRow] = &seldom([
         spec: runs_reading(spec("fcall_ro", "Call a function that only reads.")),
         run: Runs::Asks(|server, mode, conn, args| fcall(server, mode, conn, args, Rights::Read)),
     },
-]);
+];
 
 fn fcall(
     server: &mut Server,

@@ -7,19 +7,13 @@
 //! | `store`, `shebang`, `random` | what a server keeps, and what a script says of itself |
 //! | `start`, `run` | whether a script may run, and what it may call |
 //! | `busy` | a script that does not end |
-//! | `lua`, `no_lua` | the language, and its place in a build without it |
+//! | `lua` | the interpreter |
 
 pub(super) mod busy;
 pub(super) mod eval;
 pub(super) mod fcall;
 pub(super) mod functions;
-#[cfg(feature = "whole")]
 mod lua;
-#[cfg(not(feature = "whole"))]
-#[path = "no_lua.rs"]
-#[allow(dead_code)]
-mod lua;
-#[cfg_attr(not(feature = "whole"), allow(dead_code))]
 mod random;
 mod run;
 mod shebang;

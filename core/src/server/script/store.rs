@@ -4,6 +4,7 @@
 //! run once is kept until SCRIPT FLUSH or a restart. Replicas are not told; they hear what a script
 //! changes.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -13,12 +14,11 @@ use super::lua;
 use super::random::Random;
 use super::shebang;
 use crate::data::{self, Abilities, Reply};
-use crate::words::Few;
 
 /// What a server keeps for its scripts.
 #[derive(Clone, Debug, Default)]
 pub(in crate::server) struct Scripts {
-    known: Arc<Few<Bytes, Script>>,
+    known: Arc<BTreeMap<Bytes, Script>>,
     pub(super) random: Random,
     pub(super) phase: Phase,
     /// Whether scripts may call everything, as tests of Redis want it.
@@ -78,7 +78,7 @@ impl Scripts {
     /// Keeps a script; its digest. The error says why it is none.
     pub fn add(&mut self, body: &Bytes) -> Result<Bytes, Reply> {
         let digest = Bytes::from(data::sha1_hex(body));
-        if self.known.contains(&digest) {
+        if self.known.contains_key(&digest) {
             return Ok(digest);
         }
         let error = |text: String| Reply::error(format!("ERR {text}"));

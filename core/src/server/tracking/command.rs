@@ -9,7 +9,7 @@ use super::tracker::{Listener, Tracker, Way, Wish};
 use crate::data::{self, Flags, Group, Reply, Spec};
 use crate::server::Server;
 use crate::server::client::Cached;
-use crate::server::commands::{ANY_DATA, CONNECTED, Run, ServerRow, seldom};
+use crate::server::commands::{ANY_DATA, CONNECTED, Run, ServerRow};
 use crate::words::ConnId;
 
 const COMMON: Spec = Spec {
@@ -23,8 +23,7 @@ const fn row(
     spec: Spec,
     run: fn(&mut Server, ConnId, &[Bytes]) -> Result<Reply, Reply>,
 ) -> ServerRow {
-    let [row] = seldom([ServerRow { spec, run: Run::Reply(run) }]);
-    row
+    ServerRow { spec, run: Run::Reply(run) }
 }
 
 pub(in crate::server) const TRACKING: ServerRow = row(
@@ -76,7 +75,7 @@ fn track(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Rep
             let id = server.client(conn).expect(CONNECTED).id;
             let tracker = Tracker::new(conn, wish, prefixes);
             let tracking = &mut server.tracking;
-            tracker.prefixes.keys().for_each(|prefix| tracking.prefixes.add(prefix, id));
+            tracker.prefixes.iter().for_each(|prefix| tracking.prefixes.add(prefix, id));
             tracking.trackers.insert(id, tracker);
         }
         b"off" => super::forget_client(server, conn),
@@ -137,7 +136,7 @@ fn info(server: &mut Server, conn: ConnId, _: &[Bytes]) -> Result<Reply, Reply> 
         (tracker.is_some_and(|tracker| tracker.is_broken), "broken_redirect"),
     ];
     let flags = flags.into_iter().filter(|(holds, _)| *holds).map(|(_, flag)| Reply::bulk(flag));
-    let prefixes = tracker.into_iter().flat_map(|tracker| tracker.prefixes.keys());
+    let prefixes = tracker.into_iter().flat_map(|tracker| tracker.prefixes.iter());
     Ok(Reply::Map(vec![
         (Reply::bulk("flags"), Reply::Set(flags.collect())),
         (Reply::bulk("redirect"), redirection(server, conn)),

@@ -29,10 +29,12 @@ mod prefixes;
 mod tests;
 mod tracker;
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
 
-use crate::data::{Flags, IS_WHOLE};
-use crate::words::{ConnId, Few};
+use crate::data::Flags;
+use crate::words::ConnId;
 use fetched::Fetched;
 use prefixes::Prefixes;
 use tracker::{Tracker, Way};
@@ -46,7 +48,7 @@ pub(in crate::server) use news::{
 #[derive(Clone, Debug, Default)]
 pub(in crate::server) struct Tracking {
     /// By the numbers of the clients.
-    trackers: Few<u64, Tracker>,
+    trackers: BTreeMap<u64, Tracker>,
     fetched: Fetched,
     prefixes: Prefixes,
     /// Whose call runs.
@@ -66,7 +68,7 @@ pub(in crate::server) struct Tracking {
 impl Tracking {
     /// Whether anything is to be done for anybody.
     pub(in crate::server) fn is_on(&self) -> bool {
-        IS_WHOLE && !(self.trackers.is_empty() && self.fetched.is_empty())
+        !(self.trackers.is_empty() && self.fetched.is_empty())
     }
 
     pub(in crate::server) fn clients(&self) -> usize {

@@ -1,23 +1,23 @@
 //! Prefixes that clients named, and the keys with them that changed since it was told last (Redis
 //! 7.0, `tracking.c: trackingRememberKeyToBroadcast, trackingBuildBroadcastReply`).
 
-use bytes::Bytes;
+use std::collections::{BTreeMap, BTreeSet};
 
-use crate::words::{Few, sort_by_key};
+use bytes::Bytes;
 
 /// Keys in their order, each with the client that changed it last, if one did.
 pub(super) type Changed = Vec<(Bytes, Option<u64>)>;
 
 #[derive(Clone, Debug, Default)]
 struct Prefix {
-    clients: Few<u64, ()>,
+    clients: BTreeSet<u64>,
     /// In the order of the changes.
     changed: Changed,
 }
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Prefixes {
-    named: Few<Bytes, Prefix>,
+    named: BTreeMap<Bytes, Prefix>,
 }
 
 impl Prefixes {
@@ -26,7 +26,7 @@ impl Prefixes {
     }
 
     pub fn add(&mut self, prefix: &Bytes, client: u64) {
-        self.named.or_insert(prefix.clone(), Prefix::default()).clients.insert(client, ());
+        self.named.entry(prefix.clone()).or_default().clients.insert(client);
     }
 
     pub fn forget(&mut self, client: u64) {
@@ -49,7 +49,7 @@ impl Prefixes {
         let changed = named.filter(|prefix| !prefix.changed.is_empty());
         changed
             .map(|prefix| {
-                let clients = prefix.clients.keys().copied().collect();
+                let clients = prefix.clients.iter().copied().collect();
                 (clients, last_changes(std::mem::take(&mut prefix.changed)))
             })
             .collect()
@@ -59,7 +59,7 @@ impl Prefixes {
 /// Each key once, with who changed it last.
 fn last_changes(mut changed: Changed) -> Changed {
     changed.reverse();
-    sort_by_key(&mut changed, |(key, _)| key.clone());
+    changed.sort_by_key(|(key, _)| key.clone());
     changed.dedup_by(|(key, _), (kept, _)| key == kept);
     changed
 }

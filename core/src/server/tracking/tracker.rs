@@ -1,11 +1,13 @@
 //! What one client wants to be told (Redis 7.0, `networking.c: clientCommand`, `tracking.c:
 //! checkPrefixCollisionsOrReply, enableTracking`).
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
 
 use crate::data::Reply;
 use crate::server::commands::typed;
-use crate::words::{ConnId, Few};
+use crate::words::ConnId;
 
 /// An option of CLIENT TRACKING that stands alone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,7 +43,7 @@ pub(super) struct Tracker {
     pub conn: ConnId,
     wish: Wish,
     /// In their order.
-    pub prefixes: Few<Bytes, ()>,
+    pub prefixes: BTreeSet<Bytes>,
     /// Whether its listener was missed.
     pub is_broken: bool,
 }
@@ -88,7 +90,7 @@ impl Wish {
     fn check_prefixes(&self, before: Option<&Tracker>) -> Result<(), Reply> {
         let overlap = |one: &Bytes, other: &Bytes| one.starts_with(other) || other.starts_with(one);
         for (at, own) in self.prefixes.iter().enumerate() {
-            let known = before.into_iter().flat_map(|before| before.prefixes.keys());
+            let known = before.into_iter().flat_map(|before| before.prefixes.iter());
             let known = known.map(|known| (known, "an existing"));
             let others =
                 known.chain(self.prefixes[at + 1..].iter().map(|it| (it, "another provided")));
@@ -108,13 +110,13 @@ impl Wish {
 
 impl Tracker {
     /// A client that wants this, and kept the prefixes that it named before.
-    pub fn new(conn: ConnId, mut wish: Wish, mut prefixes: Few<Bytes, ()>) -> Tracker {
+    pub fn new(conn: ConnId, mut wish: Wish, mut prefixes: BTreeSet<Bytes>) -> Tracker {
         let named = std::mem::take(&mut wish.prefixes);
         if named.is_empty() && wish.has(Way::Broadcast) {
-            prefixes.insert(Bytes::new(), ());
+            prefixes.insert(Bytes::new());
         }
         for prefix in named {
-            prefixes.insert(prefix, ());
+            prefixes.insert(prefix);
         }
         Tracker { conn, wish, prefixes, is_broken: false }
     }

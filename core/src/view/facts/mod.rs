@@ -15,7 +15,6 @@ mod standalone;
 use super::log::{Line, of_notice};
 use super::names::Names;
 use super::sentence::{Sentence, Words};
-use crate::data::IS_WHOLE;
 use crate::node::{Fact, Topic};
 use crate::words::NodeId;
 
@@ -66,8 +65,8 @@ fn account(topic: Topic) -> &'static Account {
         Topic::Owners => &owners::ACCOUNT,
         Topic::Moves => &moves::ACCOUNT,
         Topic::Replication => &replication::ACCOUNT,
-        Topic::Standalone if IS_WHOLE => &standalone::ACCOUNT,
-        Topic::Notices | Topic::Standalone => &NOTICES,
+        Topic::Standalone => &standalone::ACCOUNT,
+        Topic::Notices => &NOTICES,
     }
 }
 

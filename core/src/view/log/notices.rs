@@ -5,7 +5,6 @@
 
 use super::disk::{child, of_disk};
 use super::lines::{Line, NOTICE, VERBOSE, WARNING, addr, link_ended, stale_claim};
-use crate::data::IS_WHOLE;
 use crate::node::{Gave, Held, Identity, NotContinued, Notice, Told};
 
 pub fn of_notice(notice: &Notice, port: u16) -> Vec<Line> {
@@ -19,11 +18,11 @@ pub fn of_notice(notice: &Notice, port: u16) -> Vec<Line> {
         }
         Notice::StartedAlone => running("standalone", port),
         Notice::StartedSentinel => NOTICE.says(format!("Running mode=sentinel, port={port}.")),
-        Notice::SameMaster if IS_WHOLE => NOTICE.says(
+        Notice::SameMaster => NOTICE.says(
             "REPLICAOF would result into synchronization with the master we are already connected \
              with. No operation performed.",
         ),
-        Notice::SwapAsked { replid } if IS_WHOLE => {
+        Notice::SwapAsked { replid } => {
             WARNING.says(format!("Failover request received for replid {replid}."))
         }
         Notice::OwnAddress { ip } => {

@@ -9,7 +9,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use crate::node::{Kind, Service};
-use crate::words::{ActorId, Addr, Dice, Few, Span};
+use crate::words::{ActorId, Addr, Dice, Span};
 use crate::world::pipe::Way;
 
 /// A machine, and whether a process runs on it.
@@ -95,7 +95,7 @@ pub struct Paths {
     delay: Delay,
     hosts: Vec<Host>,
     /// Who listens where.
-    listeners: Arc<Few<(Ipv4Addr, u16), (ActorId, Service)>>,
+    listeners: Arc<BTreeMap<(Ipv4Addr, u16), (ActorId, Service)>>,
     trouble: BTreeMap<(ActorId, ActorId), Trouble>,
     /// Whom nothing takes time to reach, unless it was made slow.
     near: Option<ActorId>,

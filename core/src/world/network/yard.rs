@@ -24,7 +24,7 @@ impl Line {
 
 /// The segments of all lines.
 #[derive(Clone, Debug)]
-pub struct Yard<T> {
+pub struct Yard<T = super::pipe::Segment> {
     places: Vec<Place<T>>,
     /// The place that became free last, from which the other free ones follow.
     free: Option<u32>,

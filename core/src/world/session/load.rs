@@ -139,6 +139,11 @@ impl<'a> Loader<'a> {
         })
     }
 
+    /// The number of lines read so far.
+    pub fn line(&self) -> usize {
+        self.lines.line
+    }
+
     /// The digest that the text says; nothing may follow it.
     fn read_end(&self, text: &str) -> Result<Ending, LoadError> {
         let digits = text.strip_prefix("digest=").filter(|digits| digits.len() == 16);

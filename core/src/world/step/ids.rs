@@ -9,15 +9,16 @@
 //! `<id 7000>` ([`Line::parse_recorded`]): in runs of the first release these were two words.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
-use crate::words::{Few, NodeId, TextError, Word, split_args, split_words};
+use crate::words::{NodeId, TextError, Word, split_args, split_words};
 
 use super::{Port, Step};
 
 /// The arguments of a call, and which of them stand for the id of a node.
-pub type ArgsWithIds = (Vec<Bytes>, Few<usize, Port>);
+pub type ArgsWithIds = (Vec<Bytes>, BTreeMap<usize, Port>);
 
 /// How such an argument begins.
 const LEAD: &str = "<id";
@@ -52,10 +53,10 @@ pub(super) fn spelled(port: Port) -> String {
 /// Splits a line into arguments, of which some may stand for ids.
 pub(super) fn split(text: &str) -> Result<ArgsWithIds, TextError> {
     if !text.contains(LEAD) {
-        return Ok((split_args(text)?, Few::default()));
+        return Ok((split_args(text)?, BTreeMap::default()));
     }
     let words = split_words(text)?;
-    let (mut args, mut ids) = (Vec::new(), Few::default());
+    let (mut args, mut ids) = (Vec::new(), BTreeMap::default());
     let mut rest = words.iter();
     while let Some(word) = rest.next() {
         if !looks_like_id(&word.bytes) || is_quoted(text, word) {

@@ -24,10 +24,12 @@ mod prompt;
 pub(in crate::world) mod scan;
 mod verbs;
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use crate::words::{Few, Span};
+use crate::words::Span;
 
 use super::condition::Condition;
 pub use verbs::{MESSAGE_KINDS, VERBS, Verb};
@@ -37,7 +39,7 @@ pub use verbs::{MESSAGE_KINDS, VERBS, Verb};
 pub enum Step {
     /// A client sends a command, and time runs until the reply is there (at most a second).
     /// Of the arguments, those in `ids` stand for the id of a node: see [`Step::with_ids`].
-    Command { client: ClientName, args: Vec<Bytes>, ids: Few<usize, Port> },
+    Command { client: ClientName, args: Vec<Bytes>, ids: BTreeMap<usize, Port> },
     /// A new client comes to be.
     Client { name: Name, kind: ClientKind, via: Port },
     /// The process ends at once, unsaved: connections to it are refused.
@@ -93,7 +95,7 @@ impl Step {
 
     /// A command whose arguments are what they say.
     pub fn command(client: ClientName, args: Vec<Bytes>) -> Step {
-        Step::Command { client, args, ids: Few::default() }
+        Step::Command { client, args, ids: BTreeMap::default() }
     }
 
     /// Whether it does nothing but let time pass.

@@ -1,6 +1,8 @@
 //! Reading a line: its prompt says who acts.
 
-use crate::words::{Few, TextError, Typed, split_args};
+use std::collections::BTreeMap;
+
+use crate::words::{TextError, Typed, split_args};
 
 use super::ids::{self, ArgsWithIds};
 use super::{Ask, ClientName, Line, Name, Port, Step, is_name_byte, pasted, verbs};
@@ -17,7 +19,7 @@ impl Line {
     /// Reads a line of a run that was recorded: the ids are in it already, and `<id 7000>` is two
     /// words, as it was in the first release.
     pub fn parse_recorded(text: &str) -> Result<Line, TextError> {
-        Line::parse_with(text, |text| Ok((split_args(text)?, Few::default())))
+        Line::parse_with(text, |text| Ok((split_args(text)?, BTreeMap::default())))
     }
 
     fn parse_with(text: &str, split: Split) -> Result<Line, TextError> {

@@ -22,6 +22,10 @@ use crate::world::client::{Endpoint, KeyNumber};
 use crate::world::heirs::Members;
 use crate::world::ledger::Ledger;
 
+#[allow(deprecated)]
+#[doc(hidden)]
+pub use crate::compat::replaced::Master;
+
 /// One hazard: its name, what it means, and how it is recognised.
 pub struct Row {
     pub name: &'static str,

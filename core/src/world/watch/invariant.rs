@@ -21,12 +21,13 @@
 //!
 //! That all agree in the end is no claim about an event: see [`crate::world::agreement`].
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
 use crate::node::Fact;
-use crate::words::{ActorId, Few, Time};
+use crate::words::{ActorId, Time};
 
 /// One claim.
 pub struct Invariant {
@@ -114,8 +115,8 @@ pub struct Broken {
 /// What the claims need to remember. A clone shares the tables.
 #[derive(Clone, Debug, Default)]
 pub struct Memory {
-    votes: Arc<Few<(u64, ActorId), ()>>,
-    winners: Arc<Few<u64, Winner>>,
+    votes: Arc<BTreeSet<(u64, ActorId)>>,
+    winners: Arc<BTreeMap<u64, Winner>>,
     /// By actor.
     epochs: Vec<Epochs>,
 }
@@ -161,7 +162,7 @@ impl Memory {
     fn remember(&mut self, sight: &Sight) {
         match sight.what {
             Seen::Fact(Fact::VoteGranted { epoch, .. }) => {
-                Arc::make_mut(&mut self.votes).insert((*epoch, sight.node), ());
+                Arc::make_mut(&mut self.votes).insert((*epoch, sight.node));
             }
             Seen::Fact(Fact::ElectionWon { epoch, needed, .. }) => {
                 Arc::make_mut(&mut self.winners)
@@ -178,7 +179,7 @@ impl Memory {
             }
             Seen::ConfigLost => {
                 *self.epochs_mut(sight.node) = Epochs::default();
-                Arc::make_mut(&mut self.votes).retain(|&(_, voter), ()| voter != sight.node);
+                Arc::make_mut(&mut self.votes).retain(|&(_, voter)| voter != sight.node);
                 Arc::make_mut(&mut self.winners).retain(|_, winner| winner.node != sight.node);
             }
         }

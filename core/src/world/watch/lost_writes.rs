@@ -10,7 +10,7 @@
 
 use super::hazard::{Hazard, Hazards, LostHow, Moment, Scene};
 use super::ledger::{Ledger, key_number};
-use crate::words::{ActorId, Slot, sort};
+use crate::words::{ActorId, Slot};
 use crate::world::World;
 use crate::world::client::KeyNumber;
 use crate::world::heirs::{Member, Members};
@@ -45,7 +45,7 @@ pub(super) fn lost_writes(known: &mut Hazards, scene: &Scene) -> Vec<Hazard> {
     };
     let mut keys: Vec<KeyNumber> =
         suspects.into_iter().chain(known.adrift.iter().copied()).collect();
-    sort(&mut keys);
+    keys.sort();
     keys.dedup();
     keys.into_iter().filter_map(|key| known.judge(key, how, scene)).collect()
 }

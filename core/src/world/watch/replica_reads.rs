@@ -4,19 +4,21 @@
 //! notices. The idea: when a client sends GET to a replica, the world compares both copies. If they
 //! differ and the answer is the old value, the read was stale.
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
 
 use super::hazard::Moment;
 use crate::data::Reply;
 use crate::node::Node;
-use crate::words::{ActorId, Few};
+use crate::words::ActorId;
 use crate::world::World;
 use crate::world::client::ClientNote;
 use crate::world::step::Port;
 
 /// The reads under way that may turn out stale, one for each client.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ReplicaReads(Few<ActorId, Outdated>);
+pub(super) struct ReplicaReads(BTreeMap<ActorId, Outdated>);
 
 /// A key, and the answer that would be out of date.
 #[derive(Clone, Debug)]

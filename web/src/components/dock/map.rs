@@ -3,8 +3,10 @@
 //! It is drawn as shapes rather than as pixels: one for each owner, so that the style sheet gives
 //! the hues in light and dark, and it stays sharp at any size.
 
+use std::collections::BTreeMap;
+
 use hashslot_core::view::Arc;
-use hashslot_core::words::{Few, Slot, SlotRange};
+use hashslot_core::words::{Slot, SlotRange};
 use yew::prelude::*;
 
 use super::hue;
@@ -26,10 +28,10 @@ pub struct Picture<'a> {
 
 impl Picture<'_> {
     pub fn draw(&self) -> Html {
-        let mut shapes: Few<u16, String> = Few::default();
+        let mut shapes: BTreeMap<u16, String> = BTreeMap::default();
         for arc in self.ring {
             let Some(owner) = arc.owner else { continue };
-            shapes.or_insert(owner, String::new()).push_str(&outline(arc.slots));
+            shapes.entry(owner).or_default().push_str(&outline(arc.slots));
         }
         let owner = |(&owner, shape): (&u16, &String)| {
             html! {

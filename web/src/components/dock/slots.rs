@@ -1,7 +1,6 @@
 //! Slots: the map of all 16,384, who owns them and who thinks otherwise; and the way from a key to
 //! its slot.
 
-use hashslot_core::words::sort;
 use std::rc::Rc;
 
 use hashslot_core::node::Open;
@@ -162,7 +161,7 @@ fn described(map: &SlotMap) -> String {
 /// Owners with their runs, and who thinks otherwise, as a text.
 fn legend(map: &SlotMap, gone: &[u16], masters: u16) -> Html {
     let mut owners: Vec<Option<u16>> = map.ring.iter().map(|arc| arc.owner).collect();
-    sort(&mut owners);
+    owners.sort();
     owners.dedup();
     let owner = |owner: &Option<u16>| {
         let own: Vec<&Arc> = map.ring.iter().filter(|arc| arc.owner == *owner).collect();

@@ -5,7 +5,7 @@
 //! than a frame. The idea: silence is rounded to the steps in which it is drawn, so that most
 //! nodes and links are equal to what they were, and what is equal is not drawn again.
 
-use hashslot_core::words::{Few, sort, sort_by_key};
+use std::collections::BTreeSet;
 
 use hashslot_core::lesson::Sight;
 use hashslot_core::node::Opinion;
@@ -155,7 +155,7 @@ pub fn links(stage: &Stage, layout: &Layout, ringed: &[Sight]) -> Vec<LinkDrawn>
     let pointed: Vec<(u16, u16)> = pointed.collect();
     pairs.extend(&pointed);
     pairs.retain(|&(one, other)| layout.spot(one).is_some() && layout.spot(other).is_some());
-    sort(&mut pairs);
+    pairs.sort();
     pairs.dedup();
     pairs.truncate(LINKS_MAX);
     let follows = |one: u16, other: u16| {
@@ -248,15 +248,15 @@ pub fn bands(stage: &Stage, layout: &Layout) -> Vec<Band> {
     };
     // The largest group is what is left over.
     let mut sorted: Vec<&Vec<u16>> = groups.iter().collect();
-    sort_by_key(&mut sorted, |group| group.len());
+    sorted.sort_by_key(|group| group.len());
     sorted.pop();
     sorted.into_iter().flat_map(bands).collect()
 }
 
 /// The groups of a partition; none if the cuts are no partition.
 fn groups(stage: &Stage) -> Vec<Vec<u16>> {
-    let cuts: Few<(u16, u16), ()> =
-        stage.faults.iter().filter(|it| it.is_cut).map(|it| ((it.from, it.to), ())).collect();
+    let cuts: BTreeSet<(u16, u16)> =
+        stage.faults.iter().filter(|it| it.is_cut).map(|it| (it.from, it.to)).collect();
     let is_cut = |one, other| cuts.contains(&(one, other)) && cuts.contains(&(other, one));
     let mut groups: Vec<Vec<u16>> = Vec::new();
     if cuts.is_empty() {

@@ -9,7 +9,7 @@
 //! top; and, where there is no room for it, rows ([`super::rows`]): the slots as a bar, owners
 //! below it, their followers below those.
 
-use hashslot_core::words::{Few, sort_by};
+use std::collections::BTreeMap;
 use std::f64::consts::PI;
 
 use hashslot_core::words::SLOT_COUNT;
@@ -113,12 +113,12 @@ pub struct Layout {
     pub size: Size,
     pub form: Form,
     pub measures: Measures,
-    pub spots: Few<u16, Spot>,
+    pub spots: BTreeMap<u16, Spot>,
     /// Where a client stands.
     pub client: Place,
     top: f64,
     /// The way between every two nodes, lower port first, as long as there are few.
-    ways: Few<(u16, u16), Curve>,
+    ways: BTreeMap<(u16, u16), Curve>,
 }
 
 /// Who stands where, as one of the forms found it.
@@ -155,7 +155,7 @@ impl Layout {
             spots: found.places.iter().map(spot).collect(),
             client: found.client,
             top: seating.top,
-            ways: Few::default(),
+            ways: BTreeMap::default(),
         };
         if layout.spots.len() <= MARKS_MAX {
             layout.ways = layout.all_ways();
@@ -199,7 +199,7 @@ impl Layout {
 
     /// The port behind a name; whoever is no node is a client.
     pub fn node(&self, name: &str) -> Option<u16> {
-        name.parse().ok().filter(|port| self.spots.contains(port))
+        name.parse().ok().filter(|port| self.spots.contains_key(port))
     }
 
     pub fn hue(&self, port: u16) -> Option<u16> {
@@ -252,8 +252,8 @@ impl Layout {
     }
 
     /// Between every two nodes the straightest way that runs through no third one.
-    fn all_ways(&self) -> Few<(u16, u16), Curve> {
-        let mut ways = Few::default();
+    fn all_ways(&self) -> BTreeMap<(u16, u16), Curve> {
+        let mut ways = BTreeMap::default();
         for (&one, from) in self.spots.iter() {
             for (&other, to) in self.spots.iter().filter(|(other, _)| **other > one) {
                 let mut others: Vec<Area> = Vec::new();
@@ -289,7 +289,7 @@ impl Layout {
 
 /// Whether any two of many areas overlap.
 pub fn is_crowded(areas: &mut Vec<Area>) -> bool {
-    sort_by(areas, |a, b| a.left.total_cmp(&b.left));
+    areas.sort_by(|a, b| a.left.total_cmp(&b.left));
     areas.iter().enumerate().any(|(index, one)| {
         let near = areas[index + 1..].iter().take_while(|other| other.left < one.right);
         near.into_iter().any(|other| one.overlaps(*other))

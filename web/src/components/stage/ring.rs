@@ -4,7 +4,6 @@
 //! rather to the side than above or below, as screens are wide. Many stand in further rings around
 //! the first, each in the sector of its owner.
 
-use hashslot_core::words::sort_by;
 use std::f64::consts::{PI, TAU};
 
 use super::layout::{Form, Found, LABEL, Label, MARKS_MAX, Measures, Strip, TOOLS, is_crowded};
@@ -205,7 +204,7 @@ impl Tries<'_> {
 /// Whether any two are nearer to each other than this.
 fn is_crowded_by(places: &[(Seat, Place)], distance: f64) -> bool {
     let mut sorted: Vec<Place> = places.iter().map(|&(_, place)| place).collect();
-    sort_by(&mut sorted, |a, b| a.x.total_cmp(&b.x));
+    sorted.sort_by(|a, b| a.x.total_cmp(&b.x));
     sorted.iter().enumerate().any(|(index, one)| {
         let near = sorted[index + 1..].iter().take_while(|other| other.x < one.x + distance);
         near.into_iter().any(|other| one.distance(*other) < distance)

@@ -8,11 +8,11 @@
 //! A hue is a shard: that with which the cluster was founded, or that of the master which a node
 //! follows now. A guest has none, and neither has a Sentinel.
 
-use hashslot_core::words::sort_by;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hashslot_core::lesson::Stage as Founding;
 use hashslot_core::view::{NodeOnStage, RoleOnStage, Stage};
-use hashslot_core::words::{Few, SLOT_COUNT, SlotRange};
+use hashslot_core::words::{SLOT_COUNT, SlotRange};
 
 /// How many hues there are; past them they repeat, and the label decides.
 pub const HUES: u16 = 6;
@@ -65,9 +65,9 @@ impl Seating {
         }
         sort(&mut groups);
         let mut guests = Vec::new();
-        for node in stage.nodes.iter().filter(|node| !owners.contains(&node.port)) {
+        for node in stage.nodes.iter().filter(|node| !owners.contains_key(&node.port)) {
             let seat = seat(node);
-            let master = followed(stage, node).filter(|port| owners.contains(port));
+            let master = followed(stage, node).filter(|port| owners.contains_key(port));
             let home = groups.iter_mut().find(|group| match master {
                 Some(master) => group.owner.port == master,
                 None => seat.hue.is_some() && group.owner.hue == seat.hue,
@@ -118,8 +118,8 @@ fn seat_on_what_is_free(stage: &Stage, groups: &mut Vec<Group>, guests: &mut Vec
 }
 
 /// Brings owners into the order of the ring.
-fn sort(groups: &mut Vec<Group>) {
-    sort_by(groups, |a, b| a.middle.total_cmp(&b.middle));
+fn sort(groups: &mut [Group]) {
+    groups.sort_by(|a, b| a.middle.total_cmp(&b.middle));
 }
 
 /// Everybody as an owner of nothing.
@@ -134,7 +134,7 @@ fn evenly(seats: Vec<Seat>, known: usize) -> Seating {
 /// The ports of those who know, or are known to, another one.
 pub fn known(stage: &Stage) -> Vec<u16> {
     let opinions = stage.nodes.iter().flat_map(|node| &node.opinions);
-    let thinkers: Few<u16, ()> = opinions.map(|opinion| (opinion.by, ())).collect();
+    let thinkers: BTreeSet<u16> = opinions.map(|opinion| opinion.by).collect();
     let is_known = |node: &&NodeOnStage| !node.opinions.is_empty() || thinkers.contains(&node.port);
     stage.nodes.iter().filter(is_known).map(|node| node.port).collect()
 }
@@ -158,9 +158,11 @@ impl Hues<'_> {
         let index = port.checked_sub(Founding::FIRST_PORT)?;
         let Founding { masters, .. } = *self.founding;
         let owns = || self.stage.ring.iter().any(|arc| arc.owner == Some(port));
-        match masters > 0 && index < self.founding.node_count() {
-            true => Some(index % masters % HUES),
-            false => owns().then_some((masters + index - self.founding.node_count()) % HUES),
+        match index.checked_sub(self.founding.node_count()) {
+            None if masters > 0 => Some(index % masters % HUES),
+            // Founded without masters: each node gets a shard once it owns slots.
+            None => owns().then_some(index % HUES),
+            Some(added) => owns().then_some((masters + added) % HUES),
         }
     }
 }
@@ -179,12 +181,12 @@ fn followed(stage: &Stage, node: &NodeOnStage) -> Option<u16> {
 }
 
 /// The longest run of slots of each owner.
-fn longest_runs(stage: &Stage) -> Few<u16, SlotRange> {
-    let mut runs: Few<u16, SlotRange> = Few::default();
+fn longest_runs(stage: &Stage) -> BTreeMap<u16, SlotRange> {
+    let mut runs: BTreeMap<u16, SlotRange> = BTreeMap::default();
     let length = |slots: SlotRange| past(slots) - first(slots);
     for arc in &stage.ring {
         let Some(owner) = arc.owner else { continue };
-        let known = runs.or_insert(owner, arc.slots);
+        let known = runs.entry(owner).or_insert(arc.slots);
         if length(arc.slots) > length(*known) {
             *known = arc.slots;
         }

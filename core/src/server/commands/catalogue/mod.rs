@@ -22,7 +22,7 @@ use bytes::Bytes;
 use self::key_uses::is_keyless;
 use crate::data::{self, Categories, Group, Reply, Spec, glob_matches};
 use crate::server::commands::family::FAMILIES;
-use crate::server::commands::{self, ANY_DATA, Run, ServerRow, TABLES, help, seldom};
+use crate::server::commands::{self, ANY_DATA, Run, ServerRow, TABLES, help};
 use crate::server::connection::Answer;
 use crate::server::mode::Mode;
 
@@ -42,15 +42,12 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'st
 const ANY_ORDER: &[&str] = &["nondeterministic_output_order"];
 
 /// COMMAND without more words.
-pub(super) const ALONE: ServerRow = {
-    let [alone] = seldom([ServerRow {
-        spec: spec("command", -1, "", "All commands.").tips(ANY_ORDER),
-        run: Run::Asks(|_, mode, _, _| Ok(all(mode).into())),
-    }]);
-    alone
+pub(super) const ALONE: ServerRow = ServerRow {
+    spec: spec("command", -1, "", "All commands.").tips(ANY_ORDER),
+    run: Run::Asks(|_, mode, _, _| Ok(all(mode).into())),
 };
 
-pub(super) const ROWS: &[ServerRow] = &seldom([
+pub(super) const ROWS: &[ServerRow] = &[
     ServerRow {
         spec: spec("command|count", 2, "", "How many commands there are."),
         run: Run::Asks(|_, mode, _, _| Ok(Reply::Integer(commands(mode).count() as i64).into())),
@@ -121,7 +118,7 @@ pub(super) const ROWS: &[ServerRow] = &seldom([
         spec: Spec { since: "5.0.0", ..spec("command|help", 2, "", "What there is of COMMAND.") },
         run: Run::Reply(|_, _, _| Ok(help::lines(help::COMMAND))),
     },
-]);
+];
 
 /// Every command, those with subcommands as one.
 fn commands(mode: &dyn Mode) -> impl Iterator<Item = &'static Spec> + use<> {

@@ -1,0 +1,90 @@
+//! Compiles `web/` to a wasm module and generates its JavaScript bindings.
+//!
+//! [`build`] does the two steps of wasm-pack itself, which saves `make run` the minutes that it
+//! takes to compile wasm-pack. The packages use wasm-pack, and check that the bytes are the same.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::{env, fs};
+
+use anyhow::{Context, Result};
+use wasm_bindgen_cli_support::Bindgen;
+
+use crate::{cargo, execute, root};
+
+const TARGET: &str = "wasm32-unknown-unknown";
+const PROFILE: &str = "web";
+const NAME: &str = "hashslot";
+
+/// The output of wasm-bindgen.
+#[derive(PartialEq, Eq)]
+pub struct Module {
+    pub wasm: Vec<u8>,
+    pub bindings: String,
+}
+
+impl Module {
+    fn read(folder: &Path) -> Result<Module> {
+        Ok(Module {
+            wasm: fs::read(folder.join(format!("{NAME}_bg.wasm")))?,
+            bindings: fs::read_to_string(folder.join(format!("{NAME}.js")))?,
+        })
+    }
+}
+
+/// Builds the module with cargo and the wasm-bindgen library.
+pub fn build() -> Result<Module> {
+    let args = ["build", "--locked", "--package=hashslot-web", "--lib"];
+    execute(for_wasm(cargo().args(args).args(["--target", TARGET, "--profile", PROFILE])))?;
+    let compiled = target_dir().join(TARGET).join(PROFILE).join("hashslot_web.wasm");
+    let out = target_dir().join("wasm-bindgen");
+    // The copy is written last, so an interrupted run is repeated.
+    let (input, last_input) = (fs::read(&compiled)?, out.join("input.wasm"));
+    if fs::read(&last_input).ok().as_ref() != Some(&input) {
+        eprintln!("Generating the JavaScript bindings ...");
+        Bindgen::new()
+            .web(true)?
+            .input_path(&compiled)
+            .out_name(NAME)
+            .typescript(false)
+            .remove_name_section(true)
+            .generate(&out)?;
+        fs::write(last_input, input)?;
+    }
+    Module::read(&out)
+}
+
+/// Builds the module with the wasm-pack that `.ci/setup package` installs.
+pub fn build_with_wasm_pack() -> Result<Module> {
+    let (tools, out) = (root().join(".tools/bin"), target_dir().join("wasm-pack"));
+    let path = env::var_os("PATH").unwrap_or_default();
+    let mut command = Command::new(tools.join("wasm-pack"));
+    command
+        .args(["--log-level", "error", "build", "web", "--target", "web", "--profile", PROFILE])
+        .args(["--no-opt", "--mode", "no-install", "--no-typescript", "--no-pack"])
+        .args(["--out-name", NAME, "--out-dir"])
+        .arg(&out)
+        .env("PATH", env::join_paths([tools].into_iter().chain(env::split_paths(&path)))?);
+    execute(for_wasm(&mut command)).context("`.ci/setup package` installs wasm-pack")?;
+    Module::read(&out)
+}
+
+/// Sets the compiler flags of the page: no path of this machine in panic messages, and the section
+/// that wasm-bindgen reads survives `strip`. Flags for the host do not apply to wasm.
+fn for_wasm(command: &mut Command) -> &mut Command {
+    let cargo_home = env::var_os("CARGO_HOME").map(PathBuf::from);
+    let cargo_home = cargo_home.or_else(|| Some(env::home_dir()?.join(".cargo")));
+    let registry = cargo_home.unwrap_or_default().join("registry").join("src");
+    let flags = [
+        format!("--remap-path-prefix={}=", registry.display()),
+        "-Clink-arg=--keep-section=target_features".to_owned(),
+    ];
+    command
+        .current_dir(root())
+        .env("CARGO_ENCODED_RUSTFLAGS", flags.join("\x1f"))
+        .env("CARGO_TARGET_DIR", target_dir())
+}
+
+fn target_dir() -> PathBuf {
+    root().join("target")
+}

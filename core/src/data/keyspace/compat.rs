@@ -1,0 +1,13 @@
+//! A deprecated method that needs the private fields; the others are in `core/src/compat`.
+
+use super::Keyspace;
+use crate::data::Value;
+
+#[doc(hidden)]
+impl Keyspace {
+    /// Changes made through the reference are not counted in the memory usage.
+    #[deprecated(note = "use `Keyspace::update`")]
+    pub fn get_mut(&mut self, key: &[u8]) -> Option<&mut Value> {
+        self.entries.get_mut(key).map(|entry| &mut entry.value)
+    }
+}

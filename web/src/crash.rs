@@ -1,0 +1,20 @@
+//! Crash reports. After a panic the module cannot draw any more, so `boot.js` shows the report.
+
+use gloo::console;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+#[wasm_bindgen]
+extern "C" {
+    /// Shows the error and a button that reloads the page. Only the first report is shown.
+    #[wasm_bindgen(js_name = reportCrash)]
+    pub fn report(error: &str);
+}
+
+/// Reports every panic of the page's own thread.
+pub fn install_panic_hook() {
+    std::panic::set_hook(Box::new(|panic| {
+        let error = panic.to_string();
+        console::error!(&error);
+        report(&error);
+    }));
+}
