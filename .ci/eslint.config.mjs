@@ -12,7 +12,7 @@ const strict = {
 
 export default [
   {
-    files: ["web/static/{page,lessons,study}.js", "cli/src/course/scorm.js"],
+    files: ["web/static/{boot,intro,page,lessons,study}.js", "cli/src/course/scorm.js"],
     languageOptions: { globals: globals.browser },
     rules: strict,
   },

@@ -2,7 +2,7 @@
 
 It measures real time, so run it on a quiet machine. REPEATS sets another number of runs.
 
-    PYTHONPATH=cli/python HASHSLOT=target/debug/hashslot \\
+    PYTHONPATH=cli/python \\
         .tools/clients-python/bin/python -m pytest -s tests/clients/repeated_failover.py
 """
 

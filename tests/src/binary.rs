@@ -6,29 +6,31 @@ use std::process::Command;
 use std::sync::OnceLock;
 
 /// The root of the repository.
-pub(crate) fn root() -> PathBuf {
+pub fn root() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR"))
         .parent()
         .expect("this package is a folder of the workspace")
         .to_owned()
 }
 
-/// The binary, built now if it is older than its sources: cargo builds it only for the tests of
-/// its own package. It is beside this test's folder, in the profile of this test.
+/// The program under test: the one that `HASHSLOT_BIN` names, as `make test` does. Otherwise it is
+/// built now in the profile of this test, because cargo builds it only for its own package's tests.
 pub fn binary() -> &'static PathBuf {
     static BINARY: OnceLock<PathBuf> = OnceLock::new();
-    BINARY.get_or_init(|| {
-        let test = env::current_exe().expect("a test knows its own path");
-        let is_profile = |folder: &&Path| !folder.ends_with("deps");
-        let folder = test.ancestors().skip(1).find(is_profile).expect("it is in a folder");
-        let profile = if folder.ends_with("release") { "release" } else { "test" };
-        let status = Command::new(env!("CARGO"))
-            .args(["test", "--quiet", "--workspace", "--no-run", "--test", "command"])
-            .args(["--profile", profile])
-            .current_dir(root())
-            .status()
-            .expect("cargo is there, for it runs this test");
-        assert!(status.success(), "the binary must build");
-        folder.join("hashslot").with_extension(env::consts::EXE_EXTENSION)
-    })
+    BINARY.get_or_init(|| env::var_os("HASHSLOT_BIN").map_or_else(build, PathBuf::from))
+}
+
+fn build() -> PathBuf {
+    let test = env::current_exe().expect("a test knows its own path");
+    let is_profile = |folder: &&Path| !folder.ends_with("deps");
+    let folder = test.ancestors().skip(1).find(is_profile).expect("it is in a folder");
+    let mut cargo = Command::new(env!("CARGO"));
+    // Each selects the features that the caller's own build has most likely used.
+    match folder.ends_with("release") {
+        true => cargo.args(["build", "--quiet", "--release", "--package", "hashslot"]),
+        false => cargo.args(["test", "--quiet", "--no-run", "--test", "it"]),
+    };
+    let status = cargo.current_dir(root()).status().expect("cargo is there, for it runs this test");
+    assert!(status.success(), "the binary must build");
+    folder.join("hashslot").with_extension(env::consts::EXE_EXTENSION)
 }

@@ -4,27 +4,31 @@
 //! folder goes. Where Redis is not installed the tests say so and pass, but not with `CI=true`.
 
 pub mod calls;
+pub mod compare;
 pub mod host;
 mod likeness;
 pub mod pair;
+pub mod random_calls;
 pub mod usage;
 pub mod version;
 pub mod words;
 
-use std::env;
-use std::fs::{self, File};
+use std::fs;
 use std::io::{self, Read, Write};
-use std::net::{Ipv4Addr, TcpListener, TcpStream};
-use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
-use std::sync::atomic::{AtomicU32, Ordering};
-use std::thread;
-use std::time::{Duration, Instant};
+use std::net::{Ipv4Addr, SocketAddrV4, TcpStream};
+use std::path::Path;
+use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
+use hashslot::live::Process;
 use hashslot_core::data::{Reply, decode_reply, encode_call};
 use hashslot_core::node::Version;
 use hashslot_core::words::split_args;
+use tempfile::TempDir;
+
+use crate::live::{program, program_of};
+use crate::ports;
+use crate::wait::TIMEOUT;
 
 /// The words of a call; the first is the command's name.
 pub type Call = Vec<Bytes>;
@@ -33,15 +37,6 @@ pub type Call = Vec<Bytes>;
 pub fn call(line: &str) -> Call {
     split_args(line).unwrap_or_else(|error| panic!("{line}: {error}"))
 }
-
-/// How the version line of a server that may be compared with begins.
-const VERSION: &str = "Redis server v=7.0.";
-/// A node's bus port lies this much above its client port.
-const BUS_PORT_DISTANCE: u16 = 10_000;
-/// How often a server is started, should somebody take its port first.
-const ATTEMPTS: u32 = 5;
-/// How long a server may take to start, or to answer.
-const PATIENCE: Duration = Duration::from_secs(10);
 
 /// Whether a server is a node of a cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,8 +57,8 @@ pub struct Beginning<'a> {
 
 /// A running server.
 pub struct RealServer {
-    child: Child,
-    folder: PathBuf,
+    _process: Process,
+    folder: TempDir,
     port: u16,
     version: Version,
 }
@@ -88,25 +83,29 @@ impl RealServer {
 
     /// The same, with a beginning of its own.
     pub fn start_with(mode: Mode, beginning: Beginning<'_>) -> Option<RealServer> {
-        if !is_here(beginning.version) {
-            return None;
+        let Beginning { settings, nodes_conf, version } = beginning;
+        let program = program_of(version)?;
+        let folder = TempDir::new().expect("the temporary folder is writable");
+        if let Some(text) = nodes_conf {
+            fs::write(folder.path().join("nodes.conf"), text).expect("a new folder is writable");
         }
-        let server = (0..ATTEMPTS).find_map(|_| RealServer::launch(mode, beginning));
-        Some(server.unwrap_or_else(|| panic!("redis-server did not start {ATTEMPTS} times")))
+        let port = ports::take(1);
+        let cluster = if mode == Mode::Cluster { "yes" } else { "no" };
+        let mut conf = format!(
+            "port {port}\nbind 127.0.0.1\nsave \"\"\ncluster-enabled {cluster}\n\
+             enable-debug-command yes\n"
+        );
+        conf.extend(settings.iter().map(|(name, value)| format!("{name} {value:?}\n")));
+        let address = SocketAddrV4::new(Ipv4Addr::LOCALHOST, port);
+        let process = Process::spawn(&program, folder.path(), &conf, &[])
+            .and_then(|process| process.wait_until_up(folder.path(), address))
+            .unwrap_or_else(|error| panic!("{error}"));
+        Some(RealServer { _process: process, folder, port, version })
     }
 
-    /// Whether Redis 7.0 is, said plainly if not.
+    /// Whether Redis 7.0 is installed; reports a skip if not.
     pub fn is_installed() -> bool {
-        let version = Command::new("redis-server").arg("--version").output();
-        let version = version.map(|output| String::from_utf8_lossy(&output.stdout).into_owned());
-        match version {
-            Err(_) => skip("redis-server is not installed: .ci/setup test"),
-            Ok(version) if !version.starts_with(VERSION) => {
-                skip(&format!("redis-server is not of version 7.0: {}", version.trim_end()));
-            }
-            Ok(_) => return true,
-        }
-        false
+        program().is_some()
     }
 
     pub fn port(&self) -> u16 {
@@ -123,78 +122,8 @@ impl RealServer {
 
     /// Where the server keeps its files.
     pub fn folder(&self) -> &Path {
-        &self.folder
+        self.folder.path()
     }
-
-    /// A server that answers; `None` if the process ended before it did.
-    fn launch(mode: Mode, beginning: Beginning<'_>) -> Option<RealServer> {
-        static COUNT: AtomicU32 = AtomicU32::new(0);
-        let count = COUNT.fetch_add(1, Ordering::Relaxed);
-        let folder = env::temp_dir().join(format!("hashslot-{}-{count}", std::process::id()));
-        fs::create_dir_all(&folder).expect("the folder for temporary files is writable");
-        let log = File::create(folder.join("log")).expect("a new folder is writable");
-        if let Some(text) = beginning.nodes_conf {
-            fs::write(folder.join("nodes.conf"), text).expect("a new folder is writable");
-        }
-        let settings = beginning.settings.iter();
-        let settings = settings.flat_map(|(name, value)| [format!("--{name}"), value.to_string()]);
-        let port = free_port();
-        let cluster = if mode == Mode::Cluster { "yes" } else { "no" };
-        let child = Command::new(version::program(beginning.version))
-            .args(["--port", &port.to_string(), "--bind", "127.0.0.1", "--save", ""])
-            .args(["--cluster-enabled", cluster, "--enable-debug-command", "yes"])
-            .args(settings)
-            .current_dir(&folder)
-            .stdin(Stdio::null())
-            .stdout(log)
-            .spawn()
-            .expect("a program that told its version starts");
-        let mut server = RealServer { child, folder, port, version: beginning.version };
-        server.answers().then_some(server)
-    }
-
-    fn answers(&mut self) -> bool {
-        let begun = Instant::now();
-        // The port may be another server's, which ends ours, and may end itself at any moment.
-        let ours = format!("process_id:{}\r", self.child.id());
-        let info = || {
-            let mut connection = try_connect(self.port).ok()?;
-            connection.try_call(&[Bytes::from("INFO"), Bytes::from("server")]).ok()
-        };
-        loop {
-            match info() {
-                Some(Answer { reply: Reply::Bulk(text), .. }) => {
-                    return String::from_utf8_lossy(&text).contains(&ours);
-                }
-                Some(_) => return false,
-                None if self.child.try_wait().is_ok_and(|ended| ended.is_some()) => return false,
-                None => {}
-            }
-            assert!(begun.elapsed() < PATIENCE, "redis-server does not answer");
-            thread::sleep(Duration::from_millis(5));
-        }
-    }
-}
-
-impl Drop for RealServer {
-    fn drop(&mut self) {
-        // Nothing can be done about a process or a folder that is gone already.
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-        let _ = fs::remove_dir_all(&self.folder);
-    }
-}
-
-/// Whether the server of a version is here, said plainly if not.
-fn is_here(version: Version) -> bool {
-    if version == Version::default() {
-        return RealServer::is_installed();
-    }
-    let is_here = version::program(version).exists();
-    if !is_here {
-        skip(&format!("{version} is not in .tools/servers: .ci/newer"));
-    }
-    is_here
 }
 
 /// A new connection to whoever listens at this port.
@@ -205,20 +134,8 @@ fn connect(port: u16) -> Connection {
 fn try_connect(port: u16) -> io::Result<Connection> {
     let stream = TcpStream::connect((Ipv4Addr::LOCALHOST, port))?;
     stream.set_nodelay(true)?;
-    stream.set_read_timeout(Some(PATIENCE))?;
+    stream.set_read_timeout(Some(TIMEOUT))?;
     Ok(Connection { stream, buffer: BytesMut::new() })
-}
-
-/// A port that is free together with its bus port.
-fn free_port() -> u16 {
-    loop {
-        let any = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("some port is free");
-        let port = any.local_addr().expect("a bound socket has an address").port();
-        let Some(bus_port) = port.checked_add(BUS_PORT_DISTANCE) else { continue };
-        if TcpListener::bind((Ipv4Addr::LOCALHOST, bus_port)).is_ok() {
-            return port;
-        }
-    }
 }
 
 /// A client of a real server.
@@ -255,7 +172,7 @@ impl Connection {
                 Err(_) => break Ends::No,
             }
         };
-        self.stream.set_read_timeout(Some(PATIENCE)).expect("a connection may time out");
+        self.stream.set_read_timeout(Some(TIMEOUT)).expect("a connection may time out");
         (heard.freeze(), ends)
     }
 
@@ -268,7 +185,7 @@ impl Connection {
     pub fn call_within(&mut self, args: &[Bytes], time: Duration) -> io::Result<Option<Reply>> {
         self.stream.set_read_timeout(Some(time)).expect("a connection may time out");
         let answer = self.try_call(args);
-        self.stream.set_read_timeout(Some(PATIENCE)).expect("a connection may time out");
+        self.stream.set_read_timeout(Some(TIMEOUT)).expect("a connection may time out");
         match answer {
             Ok(answer) => Ok(Some(answer.reply)),
             Err(error) if error.kind() == io::ErrorKind::WouldBlock => Ok(None),
@@ -293,14 +210,4 @@ impl Connection {
             self.buffer.extend_from_slice(&chunk[..read]);
         }
     }
-}
-
-/// Says why a test is skipped, past the capture of the test runner; fails where that is forbidden.
-pub fn skip(why: &str) {
-    assert!(
-        env::var("CI").as_deref() != Ok("true"),
-        "with CI=true no test may be skipped, but {why}"
-    );
-    // Should standard error be closed, there is nobody to tell.
-    let _ = writeln!(std::io::stderr(), "SKIPPED, a comparison with the real server: {why}");
 }

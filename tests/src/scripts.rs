@@ -28,6 +28,15 @@ pub fn scripts() -> Vec<Found> {
     found
 }
 
+/// All golden scripts, and runs with programs outside.
+pub fn runs() -> Vec<Found> {
+    let outside = |seed: u64| Found {
+        name: format!("outside, seed {seed}"),
+        source: crate::outside::recorded(seed),
+    };
+    scripts().into_iter().chain((1..=3).map(outside)).collect()
+}
+
 /// What `work` gives for each item, in order; as many at a time as there are processors.
 pub fn each<Item: Sync, Given: Send>(
     items: &[Item],

@@ -11,10 +11,32 @@ pub fn count(default: u64) -> u64 {
     }
 }
 
+/// Whether this is the slower run of `make conformance`, with more seeds and with time limits.
+pub fn is_thorough() -> bool {
+    std::env::var_os("HASHSLOT_THOROUGH").is_some()
+}
+
+/// [`count`], with one default for `make test` and one for `make conformance`.
+pub fn count_by_tier(quick: u64, thorough: u64) -> u64 {
+    count(if is_thorough() { thorough } else { quick })
+}
+
 /// Plays the seeds `0..count`; says how far it is every thousand seeds.
 pub fn play<T: Send>(count: u64, play: impl Fn(u64) -> T + Sync) -> Vec<T> {
+    play_on(thread::available_parallelism().map_or(1, usize::from), count, play)
+}
+
+/// Maps items on this many threads; the results keep their order.
+pub fn map_in_parallel<Item: Sync, T: Send>(
+    items: &[Item],
+    threads: usize,
+    map: impl Fn(&Item) -> T + Sync,
+) -> Vec<T> {
+    play_on(threads, items.len() as u64, |index| map(&items[index as usize]))
+}
+
+fn play_on<T: Send>(threads: usize, count: u64, play: impl Fn(u64) -> T + Sync) -> Vec<T> {
     let next = AtomicU64::new(0);
-    let threads = thread::available_parallelism().map_or(1, usize::from);
     let work = || {
         let mut done = Vec::new();
         loop {

@@ -5,27 +5,20 @@
 //!
 //! A goal that is missed is said, and nothing fails; what fails is not being able to measure.
 
-#[cfg(all(unix, feature = "browser"))]
+#[cfg(unix)]
 mod age;
-#[cfg(all(unix, feature = "browser"))]
+#[cfg(unix)]
 mod clients;
-#[cfg(feature = "browser")]
 mod forming;
-#[cfg(all(unix, feature = "browser"))]
+#[cfg(unix)]
 mod groups;
-#[cfg(feature = "browser")]
 mod memory;
 mod outside;
-#[cfg(feature = "browser")]
 mod page;
-#[cfg(feature = "browser")]
 mod play;
 mod scale;
-#[cfg(feature = "browser")]
 mod studies;
-#[cfg(feature = "browser")]
 mod weight;
-#[cfg(feature = "browser")]
 mod worker;
 mod world;
 
@@ -36,7 +29,6 @@ use std::io;
 use serde::Serialize;
 
 use crate::binary::root;
-#[cfg(feature = "browser")]
 use crate::browser::CommandServer;
 
 /// What a value has to be.
@@ -94,11 +86,6 @@ impl Measure {
     }
 }
 
-/// Measures the core natively, prints the table, and writes `target/bench.json`.
-pub fn run_native() -> io::Result<()> {
-    report(&measure_native())
-}
-
 fn measure_native() -> Vec<Measure> {
     let mut measures = scale::measure();
     measures.extend(world::measure());
@@ -113,12 +100,10 @@ fn report(measures: &[Measure]) -> io::Result<()> {
 }
 
 /// What can be measured alone, as `make bench PARTS="core groups"`.
-#[cfg(feature = "browser")]
 const PARTS: [&str; 6] = ["core", "age", "clients", "groups", "page", "studies"];
 
 /// Measures these parts, or everything, and prints the table. Only a table of everything is written
 /// to `target/bench.json`.
-#[cfg(feature = "browser")]
 pub async fn run(parts: &[String]) -> io::Result<()> {
     if let Some(part) = parts.iter().find(|part| !PARTS.contains(&part.as_str())) {
         let message = format!("there is no part `{part}`; the parts are: {}", PARTS.join(", "));
@@ -155,12 +140,11 @@ pub async fn run(parts: &[String]) -> io::Result<()> {
 }
 
 /// The rows of the page, in a real browser; nothing where there is none.
-#[cfg(feature = "browser")]
 async fn measure_page(measures: &mut Vec<Measure>) -> io::Result<Option<()>> {
     let server = CommandServer::start();
-    measures.extend(weight::measure(&server)?);
+    measures.push(weight::measure(&server)?);
     let Some(soon) = page::measure(&server).await else { return Ok(None) };
-    measures.push(soon);
+    measures.extend(soon);
     measures.extend(forming::measure(&server).await);
     let Some(play) = play::measure(&server).await else { return Ok(None) };
     measures.extend(play);

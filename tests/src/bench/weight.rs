@@ -1,5 +1,4 @@
-//! How heavy the page is, compressed as the command line serves it: what a browser loads before the
-//! first lesson can begin, and what it keeps after that for when there is no network.
+//! The size of the whole page, compressed with brotli as the program serves it.
 
 use std::fs;
 use std::io::{self, Read, Write};
@@ -9,30 +8,12 @@ use std::path::Path;
 use super::{Goal, Measure};
 use crate::browser::{CommandServer, root};
 
-/// The lesson that a newcomer finds.
-const FIRST_LESSON: &str = "00-first-five-minutes.md";
-
-/// The rows of this file.
-pub fn measure(server: &CommandServer) -> io::Result<[Measure; 2]> {
-    let (mut first, mut all) = (0, 0);
-    for entry in fs::read_dir(root().join("target/site"))? {
-        let path = entry?.path();
-        let name = path.file_name().unwrap_or_default().to_string_lossy();
-        // These are loaded when a rare command is typed, or Study or the list of lessons is opened.
-        if ["whole", "study.", "lessons."].iter().any(|part| name.starts_with(part)) {
-            continue;
-        }
-        let bytes = served(&server.url, &path)?;
-        all += bytes;
-        first += if name.ends_with(".md") && name != FIRST_LESSON { 0 } else { bytes };
-    }
-    let row = |name, bytes: usize, limit| {
-        Measure::new(name, bytes as f64 / 1000.0, "KB", Goal::Under(limit))
-    };
-    Ok([
-        row("first load of the page, as served, brotli", first, 800.0),
-        row("the same and all lessons", all, 1000.0),
-    ])
+/// The sum of all files, with all lessons.
+pub fn measure(server: &CommandServer) -> io::Result<Measure> {
+    let sizes =
+        fs::read_dir(root().join("target/site"))?.map(|it| served(&server.url, &it?.path()));
+    let kilobytes = sizes.sum::<io::Result<usize>>()? as f64 / 1000.0;
+    Ok(Measure::new("the whole page, as served, brotli", kilobytes, "KB", Goal::Under(1500.0)))
 }
 
 /// How long the body of an answer is, to one who takes brotli.

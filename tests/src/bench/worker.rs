@@ -8,7 +8,7 @@ use crate::browser::{Browser, FileServer, Screen, Theme};
 
 /// A worker of the wasm file that times a run of ten minutes and a thousand seeks in it.
 const WORKER: &str = r#"
-import init, { Trial } from "./whole.js";
+import init, { Trial } from "./hashslot.js";
 
 const RUN_MS = 600_000;
 const SEEKS = 1_000;
@@ -53,7 +53,7 @@ function thousand(memory) {
 addEventListener("unhandledrejection", ({ reason }) => postMessage(String(reason)));
 
 addEventListener("message", async ({ data: workload }) => {
-  const { memory } = await init({ module_or_path: "whole_bg.wasm" });
+  const { memory } = await init({ module_or_path: "hashslot_bg.wasm" });
   const small = [speed(null), speed(workload), seekP95(null), seekP95(workload)];
   postMessage([...small, ...thousand(memory)]);
 });

@@ -7,11 +7,11 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use super::missing;
 use super::page::Page;
 use super::root;
+use crate::report::skip;
 
-const FILE: &str = ".tools/axe.min.js";
+const FILE: &str = ".tools/axe/node_modules/axe-core/axe.min.js";
 
 /// Runs axe over what is shown now, and gives each breach that hurts: its rule, how much it hurts,
 /// and the elements.
@@ -39,7 +39,7 @@ impl Page {
     /// Whether it could be checked at all is said as for every other tool.
     pub async fn audit(&self, screen_name: &str) -> Vec<String> {
         let Ok(axe) = fs::read_to_string(root().join(FILE)) else {
-            missing::skip("axe-core is not in .tools: .ci/setup test");
+            skip("axe-core is not in .tools: .ci/setup test");
             return Vec::new();
         };
         self.evaluate(&format!("if (!window.axe) {{ {axe}\n }} return true;")).await;

@@ -16,6 +16,7 @@ use axum::response::IntoResponse;
 use tokio::sync::oneshot;
 
 use super::site;
+use crate::ports;
 
 /// The files of a page, by name.
 #[derive(Clone, Debug)]
@@ -94,7 +95,7 @@ pub struct BuildServer {
 
 impl BuildServer {
     pub fn start(build: &Build) -> BuildServer {
-        let mut server = BuildServer { url: String::new(), port: 0, running: None };
+        let mut server = BuildServer { url: String::new(), port: ports::take(1), running: None };
         server.serve(build);
         server.url = format!("http://127.0.0.1:{}/", server.port);
         server
@@ -149,10 +150,8 @@ impl BuildServer {
         self.listen()
     }
 
-    fn listen(&mut self) -> TcpListener {
-        let listener = TcpListener::bind(("127.0.0.1", self.port)).expect("the port is free");
-        self.port = listener.local_addr().expect("it listens").port();
-        listener
+    fn listen(&self) -> TcpListener {
+        TcpListener::bind(("127.0.0.1", self.port)).expect("the port is free")
     }
 }
 

@@ -1,9 +1,8 @@
 //! Chromium and its driver, as processes.
 //!
-//! The driver takes a free port and names it on its output. Each `Browser` is a driver of its own
-//! with one Chromium and a fresh profile, so that tests can run side by side. The flags keep
-//! Chromium from speaking to anybody on its own account, and no host name but loopback resolves:
-//! a request that should not be made fails loudly.
+//! Each `Browser` has its own driver, Chromium and profile, so tests can run in parallel. The flags
+//! turn off Chromium's background requests, and no host name but loopback resolves: a request that
+//! should not be made fails.
 
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::TcpStream;
@@ -17,6 +16,7 @@ use thirtyfour::{ChromeCapabilities, LoggingPrefsLogLevel, WebDriver};
 
 use super::missing::{self, Programs};
 use super::page::{Page, Screen, Theme};
+use crate::ports;
 use crate::user::is_root;
 
 /// A name of this machine that no browser takes for the machine itself: its pages are as insecure
@@ -31,7 +31,7 @@ pub enum Storage {
     Blocked,
 }
 
-const FLAGS: [&str; 9] = [
+const FLAGS: [&str; 12] = [
     "--headless=new",
     // Who scrolls by keys waits for as many frames as it takes.
     "--disable-smooth-scrolling",
@@ -41,14 +41,17 @@ const FLAGS: [&str; 9] = [
     "--disable-background-networking",
     "--disable-component-update",
     "--disable-sync",
+    // Pages of the browser's own interface would take half of the time of a short test.
+    "--disable-features=InitialWebUI,PreloadTopChromeWebUI,SpareRendererForSitePerProcess,\
+     WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,WebUIOmniboxPopup,WebUIReloadButton",
+    "--disable-extensions",
+    "--disable-component-extensions-with-background-pages",
     "--host-resolver-rules=MAP lab.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
 ];
 
 /// Chromium starts as root only without the sandbox that protects everybody else.
 const FLAG_OF_ROOT: &str = "--no-sandbox";
 
-/// So many drivers may end before one has a port.
-const TRIES: usize = 5;
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A running Chromium.
@@ -75,7 +78,7 @@ impl Browser {
     }
 
     /// An empty page, from which another one is still to be opened.
-    pub(crate) async fn blank(&self, screen: Screen, theme: Theme) -> Page {
+    pub async fn blank(&self, screen: Screen, theme: Theme) -> Page {
         Page::blank(self.session.clone(), screen, theme).await
     }
 
@@ -135,33 +138,21 @@ struct Driver {
 }
 
 impl Driver {
-    /// The port that a driver has found free may be another one's a moment later; then it ends, and
-    /// the next one tries.
     fn start(program: &Path) -> Driver {
-        let mut tries = (0..TRIES).map(|_| Driver::try_to_start(program));
-        tries.find_map(|driver| driver).expect("chromedriver names its port")
-    }
-
-    fn try_to_start(program: &Path) -> Option<Driver> {
+        let port = ports::take(1);
         let mut process = modest(program)
-            .arg("--port=0")
+            .arg(format!("--port={port}"))
             .stdout(Stdio::piped())
             .stderr(Stdio::null())
             .spawn()
             .expect("chromedriver can be started");
         let output = process.stdout.take().expect("its output is piped");
+        let driver = Driver { process, port };
         let mut lines = BufReader::new(output).lines().map_while(Result::ok);
-        match lines.find_map(|line| port_in(&line)) {
-            Some(port) => Some(Driver { process, port }),
-            None => {
-                process.wait().expect("it has ended");
-                None
-            }
-        }
+        assert!(lines.any(|line| line.contains("started successfully")), "chromedriver has ended");
+        driver
     }
-}
 
-impl Driver {
     /// Asks the driver to end its Chromium, delete its profile, and end itself.
     fn shut_down(&self) -> io::Result<()> {
         let mut stream = TcpStream::connect(("127.0.0.1", self.port))?;
@@ -179,10 +170,4 @@ impl Drop for Driver {
         let _ = self.process.kill();
         let _ = self.process.wait();
     }
-}
-
-/// The port in "ChromeDriver was started successfully on port 40123."
-fn port_in(line: &str) -> Option<u16> {
-    let (_, rest) = line.split_once("successfully on port ")?;
-    rest.trim().trim_end_matches('.').parse().ok()
 }

@@ -10,7 +10,7 @@ use thirtyfour::prelude::*;
 use super::root;
 
 /// How long something may take to appear before a test fails. Machines under load are slow.
-pub(super) const PATIENCE: Duration = Duration::from_secs(120);
+pub(super) const PATIENCE: Duration = crate::wait::TIMEOUT;
 pub(super) const LOOK_EVERY: Duration = Duration::from_millis(25);
 
 /// A size in CSS pixels.
@@ -178,7 +178,7 @@ impl Page {
 
     /// Waits until a script gives something: neither nothing nor `false`.
     pub async fn wait_for_value(&self, script: &str) -> Value {
-        let deadline = tokio::time::Instant::now() + 4 * PATIENCE;
+        let deadline = tokio::time::Instant::now() + PATIENCE;
         loop {
             let value = self.evaluate(script).await;
             if !value.is_null() && value != json!(false) {
@@ -267,7 +267,7 @@ impl Page {
     }
 
     /// Asks Chromium itself; see the Chrome DevTools Protocol.
-    pub(crate) async fn command(&self, name: &str, params: Value) -> Value {
+    pub async fn command(&self, name: &str, params: Value) -> Value {
         let sent = self.session.cdp().send_raw(name, params).await;
         sent.unwrap_or_else(|error| panic!("Chromium knows {name}: {error}"))
     }

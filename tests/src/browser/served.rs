@@ -3,13 +3,12 @@
 
 use std::fs;
 use std::io::{self, BufRead, BufReader, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpStream;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
-use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::{Duration, Instant};
 
-use crate::binary;
+use crate::{binary, ports};
 
 /// How long a client waits for an answer that must come.
 const PATIENCE: Duration = Duration::from_secs(120);
@@ -33,7 +32,7 @@ impl Served {
 
     /// Three masters with a replica each, and whatever else the options say.
     pub fn start(options: &[&str]) -> Served {
-        Served::at(free_ports(Served::NODES), options)
+        Served::at(ports::take(Served::NODES), options)
     }
 
     /// The same on these ports.
@@ -42,7 +41,7 @@ impl Served {
             process: None,
             url: String::new(),
             first_port,
-            page_port: free_ports(1),
+            page_port: ports::take(1),
             options: options.iter().map(|&option| option.to_owned()).collect(),
         };
         served.start_again();
@@ -100,21 +99,6 @@ impl Drop for Served {
     fn drop(&mut self) {
         self.kill();
     }
-}
-
-/// The first of some free ports in a row.
-fn free_ports(count: u16) -> u16 {
-    static NEXT: AtomicU16 = AtomicU16::new(0);
-    let begin = 20_000 + (std::process::id() % 300) as u16 * 40;
-    for _ in 0..500 {
-        let port = begin + NEXT.fetch_add(count, Ordering::Relaxed) % 9_000;
-        let listeners: io::Result<Vec<TcpListener>> =
-            (port..port + count).map(|port| TcpListener::bind(("127.0.0.1", port))).collect();
-        if listeners.is_ok() {
-            return port;
-        }
-    }
-    panic!("no {count} ports in a row are free");
 }
 
 /// A real client.

@@ -69,6 +69,12 @@ impl FileServer {
         Self::listen(Router::new().route(&path, get(answer))).await
     }
 
+    /// The same, but the request for one file stays pending.
+    pub async fn start_without_answer_to(name: &str) -> FileServer {
+        let path = format!("{}/{name}", Self::PATH);
+        Self::listen(Router::new().route(&path, get(std::future::pending::<()>))).await
+    }
+
     /// Serves the site behind what the routes already answer.
     async fn listen(routes: Router) -> FileServer {
         let listener = tokio::net::TcpListener::bind(("127.0.0.1", 0))

@@ -1,32 +1,17 @@
 //! Many scripts at a time, and the shortest one of those that differ.
 
 use std::io;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::thread;
 
 use super::play::{Found, Played, play};
 use super::script::Script;
+use crate::seeds::map_in_parallel;
 
 /// Scripts at the same time: they mostly wait, and each has some twenty sockets open.
 const AT_ONCE: usize = 24;
 
 /// Plays scripts, some at a time; the results in their order.
 pub fn play_all(scripts: &[Script]) -> Vec<io::Result<Option<Played>>> {
-    let next = AtomicUsize::new(0);
-    let work = || {
-        let mut done = Vec::new();
-        loop {
-            let at = next.fetch_add(1, Ordering::Relaxed);
-            let Some(script) = scripts.get(at) else { return done };
-            done.push((at, play(script)));
-        }
-    };
-    let mut results: Vec<_> = thread::scope(|scope| {
-        let threads: Vec<_> = (0..AT_ONCE).map(|_| scope.spawn(work)).collect();
-        threads.into_iter().flat_map(|thread| thread.join().expect("a play panicked")).collect()
-    });
-    results.sort_by_key(|(at, _)| *at);
-    results.into_iter().map(|(_, result)| result).collect()
+    map_in_parallel(scripts, AT_ONCE, play)
 }
 
 /// How often a difference must come again to be one.

@@ -7,6 +7,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use hashslot::live::LOG;
 use hashslot_core::data::Reply;
 use hashslot_core::node::{Kind, Message};
 
@@ -80,7 +81,7 @@ impl Served {
 
     /// What the server wrote when it crashed; `None` if it did not.
     pub fn last_words(&self) -> io::Result<Option<String>> {
-        let log = fs::read_to_string(self.server.folder().join("log"))?;
+        let log = fs::read_to_string(self.server.folder().join(LOG))?;
         let is_last = |line: &&str| line.contains("==>") || line.contains("crashed by signal");
         Ok(log.lines().find(is_last).map(str::to_owned))
     }
@@ -141,7 +142,7 @@ impl Side for Served {
     }
 
     fn log(&mut self) -> io::Result<Vec<String>> {
-        let all = fs::read_to_string(self.server.folder().join("log"))?;
+        let all = fs::read_to_string(self.server.folder().join(LOG))?;
         let whole = all.rfind('\n').map_or(0, |end| end + 1).max(self.logged);
         let new = &all[self.logged..whole];
         // `PID:ROLE DAY MONTH YEAR TIME LEVEL TEXT`

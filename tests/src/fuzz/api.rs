@@ -41,7 +41,7 @@ struct Served {
 fn served() -> &'static Served {
     static SERVED: OnceLock<Served> = OnceLock::new();
     SERVED.get_or_init(|| {
-        let port = crate::judges::ports::take(6).to_string();
+        let port = crate::ports::take(6).to_string();
         let args = ["fuzz", "--redis", "--seed", "1", "--trace", "facts", "--first-port", &port];
         let args = Args::parse_from(args).redis;
         let served = redis::start(&args, IpAddr::V4(Ipv4Addr::LOCALHOST));

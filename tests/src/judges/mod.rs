@@ -5,14 +5,12 @@
 //! else. [`Servers`] are nodes at such ports, real ones or those of `hashslot serve --redis`; so
 //! each judge is tried on the real server too, and what fails there is no fault of ours.
 //!
-//! - [`Servers`] starts nodes, kills and restarts them; `real`, `simulated` are the two sides,
-//!   `ports` finds free ones.
+//! - [`Servers`] starts nodes, kills and restarts them; `real`, `simulated` are the two sides.
 //! - [`redis_cli`] runs redis-cli and keeps what it shows; [`masks`] takes out of it what chance
 //!   decides.
 //! - [`program`] runs a client library's page of ordinary use and does what it asks for.
 
 pub mod masks;
-pub mod ports;
 pub mod program;
 mod real;
 pub mod redis_cli;
@@ -23,7 +21,7 @@ pub use servers::{NO_AGREEMENT, Options, Servers, Side};
 
 use std::process::Command;
 
-use crate::real::skip;
+use crate::report::skip;
 
 /// Whether redis-cli 7.0 is here, said plainly if not.
 pub fn has_redis_cli() -> bool {

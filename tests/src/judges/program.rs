@@ -17,7 +17,7 @@ use serde::Deserialize;
 use super::redis_cli::{self, Input};
 use super::{Servers, Side};
 use crate::binary::root;
-use crate::real::skip;
+use crate::report::skip;
 
 const PATIENCE: Duration = Duration::from_secs(60);
 const POLL: Duration = Duration::from_millis(50);
@@ -37,14 +37,14 @@ pub struct Findings {
 /// The interpreter of Python with redis-py; `None`, said plainly, if it is not here.
 pub fn python() -> Option<Command> {
     let path = root().join(".tools/clients-python/bin/python");
-    program(path, "redis-py is not in .tools: .ci/setup test")
+    program(path, "redis-py is not in .tools: .ci/setup conformance")
 }
 
 /// Node, with ioredis; `None`, said plainly, if it is not here.
 pub fn node() -> Option<Command> {
     let modules = root().join(".tools/clients-node/node_modules");
     if !modules.join("ioredis").is_dir() {
-        skip("ioredis is not in .tools: .ci/setup test");
+        skip("ioredis is not in .tools: .ci/setup conformance");
         return None;
     }
     let mut command = Command::new("node");
@@ -56,7 +56,7 @@ pub fn node() -> Option<Command> {
 pub fn go() -> Option<Command> {
     let path = Path::new("/usr/share/gocode");
     if !path.join("src/gopkg.in/redis.v5").is_dir() {
-        skip("go-redis is not installed: .ci/setup test");
+        skip("go-redis is not installed: .ci/setup conformance");
         return None;
     }
     let mut command = Command::new("go");

@@ -8,11 +8,11 @@ use hashslot::live::{Connection, Topology};
 use hashslot_core::data::Reply;
 use hashslot_core::words::slot_of_key;
 
-use super::ports;
 use super::real::RealNodes;
 use super::redis_cli::{self, Input};
 use super::simulated::SimulatedNodes;
 use crate::live::program;
+use crate::ports;
 
 /// How long a node may take to answer, and a cluster to agree.
 const PATIENCE: Duration = Duration::from_secs(60);

@@ -20,7 +20,7 @@ use hashslot::live::docker::Docker;
 use tokio::runtime::{Builder, Runtime};
 
 use super::program;
-use crate::real::skip;
+use crate::report::{retried, skip};
 
 /// What the image is called: it is kept from one run of the tests to the next.
 pub fn image() -> String {
@@ -154,7 +154,8 @@ impl Witness {
         // An engine that makes and removes other containers at this moment may refuse.
         let mut made = create();
         for _ in 0..TRIES {
-            if made.is_err() {
+            if let Err(error) = &made {
+                retried(name, &error.to_string());
                 sleep(PAUSE);
                 made = create();
             }

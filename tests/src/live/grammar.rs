@@ -91,7 +91,7 @@ pub const LEFT_OUT: &[&str] = &[
 ];
 
 /// Groups whose commands are left out, too: what they answer does not depend on other nodes, and
-/// `tests/tests/real` compares it beside one server.
+/// `tests/e2e/redis` compares it beside one server.
 const COMPARED_ALONE: &[Group] = &[
     Group::List,
     Group::Set,

@@ -15,7 +15,8 @@ use std::process::Command;
 use hashslot::live::Program;
 use hashslot_core::node::Version;
 
-use crate::real::{skip, version};
+use crate::real::version;
+use crate::report::skip;
 
 /// The redis-server of this machine; `None`, said plainly, if there is none of 7.0.
 pub fn program() -> Option<Program> {
@@ -36,7 +37,7 @@ pub fn program_of(version: Version) -> Option<Program> {
     match Program::of_any_version(&version::program(version)) {
         Ok(program) => Some(program),
         Err(_) => {
-            skip(&format!("{version} is not in .tools/servers: .ci/newer"));
+            skip(&format!("{version} is not in .tools/servers: .ci/servers"));
             None
         }
     }
@@ -48,7 +49,7 @@ pub fn can_cut() -> bool {
     let listed = Command::new("nft").args(["list", "tables"]).env("PATH", path).output();
     let can = listed.is_ok_and(|output| output.status.success());
     if !can {
-        skip("paths cannot be cut: install nftables (.ci/setup test) and run as root");
+        skip("paths cannot be cut: install nftables (.ci/setup conformance) and run as root");
     }
     can
 }

@@ -24,19 +24,26 @@ impl Pair {
 
     /// Does a step on both: what is said to whom has asked, by the real one first.
     pub fn both(&mut self, step: &Step) -> [Vec<Said>; 2] {
-        let mut simulated = simulate(&mut self.simulated, &mut self.trace, step);
-        let (noted, verdict) = self.real.apply(step);
-        let said = |noted: Noted| Said::of(noted.client, &noted.note);
-        let mut real: Vec<Said> = noted.into_iter().filter_map(said).collect();
-        real.extend(verdict.err().map(|trouble| Said::Refused(trouble.to_string())));
-        for side in [&mut real, &mut simulated] {
-            side.retain(|said| !matches!(said, Said::Heard { .. }));
-        }
-        [real, simulated]
+        let simulated = simulate(&mut self.simulated, &mut self.trace, step);
+        [apply_to_real(&mut self.real, step), simulated].map(without_pushes)
     }
 
     /// Lets time pass on both.
     pub fn let_pass(&mut self, span: Span) {
         self.both(&Step::Run(span));
     }
+}
+
+/// Does a step on a real cluster; what its clients report, or the refusal.
+pub fn apply_to_real(cluster: &mut Cluster, step: &Step) -> Vec<Said> {
+    let (noted, verdict) = cluster.apply(step);
+    let said = |noted: Noted| Said::of(noted.client, &noted.note);
+    let refusal = verdict.err().map(|trouble| Said::Refused(trouble.to_string()));
+    noted.into_iter().filter_map(said).chain(refusal).collect()
+}
+
+/// Pushed messages may arrive during any later step, so they are not compared.
+pub fn without_pushes(mut said: Vec<Said>) -> Vec<Said> {
+    said.retain(|said| !matches!(said, Said::Heard { .. }));
+    said
 }

@@ -1,78 +1,162 @@
-//! Playing a transcript on both clusters, and telling where they differ.
+//! Plays a transcript on the simulator or on a real cluster, and compares two such plays.
+//!
+//! The play of the real cluster is kept in `tests/recordings/transcripts`, so `make test` compares
+//! the simulator with it without a server.
 
 use std::collections::BTreeMap;
+use std::fs;
+use std::path::PathBuf;
 
-use hashslot::compare::{Said, call_of, kind_of, nodes};
-use hashslot::live::{LogLine, NODES_CONF, Program};
+use hashslot::compare::{Said, call_of, kind_of, nodes, simulate};
+use hashslot::live::{Cluster, LogLine, NODES_CONF, Persistence, Program};
 use hashslot_core::view::log_of;
 use hashslot_core::world::step::{Line, Port, Step};
+use hashslot_core::world::{Level, Trace, World};
+use serde::{Deserialize, Serialize};
 
-use super::pair::Pair;
+use super::pair::{apply_to_real, without_pushes};
 use super::transcript::{Mark, Transcript, What};
+use crate::root;
 
-/// A step on which the two clusters do not agree, or do though they should not.
-pub struct Difference {
-    pub line: usize,
+/// One item of a transcript, and its masked output.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Observed {
     pub step: String,
-    pub mark: Mark,
-    /// What the real cluster and the simulated one say, if they differ.
-    pub sides: Option<[String; 2]>,
+    pub output: String,
 }
 
-/// How a transcript went.
-pub struct Played {
-    pub name: String,
-    pub steps: usize,
-    /// Steps that differ, and marked steps.
-    pub differences: Vec<Difference>,
-}
-
-/// Plays a transcript on a fresh real cluster and a simulated one.
-pub fn play(program: &Program, transcript: &Transcript) -> Played {
-    let mut pair = Pair::start(program, &transcript.stage, &[]);
+/// Plays a transcript on the simulator.
+pub fn simulated(transcript: &Transcript) -> Vec<Observed> {
+    let mut side = (World::formed(transcript.stage.clone()), Trace::new(Level::Facts));
     let mut logs = Logs::default();
-    let mut differences = Vec::new();
-    let mut steps = 0;
-    for item in &transcript.items {
-        let (step, sides) = match &item.what {
-            What::Step(text) => {
-                let text = with_ids(text, &pair);
-                let step = match Line::parse(&text) {
-                    Ok(Line::Step(step)) => step,
-                    Ok(Line::Ask(_)) => panic!("{text}: a transcript only does steps"),
-                    Err(error) => panic!("{}:{}: {text}: {error}", transcript.name, item.line),
-                };
-                steps += 1;
-                (text, compare(&mut pair, &step))
-            }
-            What::Log(ports) => (item.what.to_string(), logs.compare(&pair, ports)),
-            What::NodesConf(ports) => (item.what.to_string(), compare_files(&pair, ports)),
-        };
-        if sides.is_some() || item.mark != Mark::Equal {
-            differences.push(Difference { line: item.line, step, mark: item.mark.clone(), sides });
-        }
-    }
-    Played { name: transcript.name.clone(), steps, differences }
+    let mut play = |what: &What| {
+        let step = with_ids(&what.to_string(), &side.0);
+        Observed { output: observe(&mut side, &mut logs, what, &step), step }
+    };
+    transcript.items.iter().map(|item| play(&item.what)).collect()
 }
 
-/// The step with the ids that a script knows.
-fn with_ids(text: &str, pair: &Pair) -> String {
+/// Plays a transcript on a fresh real cluster, with the node ids of the simulated play.
+pub fn real(program: &Program, transcript: &Transcript, simulated: &[Observed]) -> Vec<Observed> {
+    let cluster = Cluster::with_settings(program, &transcript.stage, Persistence::Keep, &[]);
+    let mut cluster = cluster.unwrap_or_else(|trouble| panic!("{trouble}"));
+    let mut logs = Logs::default();
+    let mut play = |what: &What, step: &str| Observed {
+        output: observe(&mut cluster, &mut logs, what, step),
+        step: step.to_owned(),
+    };
+    transcript
+        .items
+        .iter()
+        .zip(simulated)
+        .map(|(item, ours)| play(&item.what, &ours.step))
+        .collect()
+}
+
+/// The items that differ without a mark, and those that are marked but equal.
+pub fn problems(transcript: &Transcript, real: &[Observed], simulated: &[Observed]) -> Vec<String> {
+    let name = &transcript.name;
+    if !real.iter().map(|it| &it.step).eq(simulated.iter().map(|it| &it.step)) {
+        return vec![format!("the recording of {name} has other steps: run make conformance")];
+    }
+    let plays = transcript.items.iter().zip(real.iter().zip(simulated));
+    plays
+        .filter_map(|(item, (real, ours))| {
+            let place = format!("tests/transcripts/{name}.txt:{}: {}", item.line, ours.step);
+            match (&item.mark, real.output == ours.output) {
+                (Mark::Equal, false) => {
+                    Some(format!("{place}\n  real: {}\n  ours: {}", real.output, ours.output))
+                }
+                (Mark::Waits(_) | Mark::Differs(_), true) => {
+                    Some(format!("{place}\n  is equal: remove its mark"))
+                }
+                _ => None,
+            }
+        })
+        .collect()
+}
+
+fn recording_path(transcript: &Transcript) -> PathBuf {
+    root().join(format!("tests/recordings/transcripts/{}.jsonl", transcript.name))
+}
+
+/// The recorded play of the real cluster.
+pub fn read_recording(transcript: &Transcript) -> Vec<Observed> {
+    let text = fs::read_to_string(recording_path(transcript));
+    let text = text.unwrap_or_else(|_| panic!("record {}: make conformance", transcript.name));
+    text.lines().map(|line| serde_json::from_str(line).expect("a line is one item")).collect()
+}
+
+pub fn write_recording(transcript: &Transcript, real: &[Observed]) {
+    let lines = real.iter().map(|item| serde_json::to_string(item).expect("it is text") + "\n");
+    fs::write(recording_path(transcript), lines.collect::<String>()).expect("it can be written");
+}
+
+/// A real or a simulated cluster. Texts are in the names of the script.
+trait Side {
+    fn apply(&mut self, step: &Step) -> Vec<Said>;
+    /// The messages of a node's log, without their time stamps.
+    fn log(&self, port: Port) -> Vec<String>;
+    fn nodes_conf(&self, port: Port) -> String;
+}
+
+impl Side for Cluster {
+    fn apply(&mut self, step: &Step) -> Vec<Said> {
+        apply_to_real(self, step)
+    }
+
+    fn log(&self, port: Port) -> Vec<String> {
+        let lines = self.nodes().log(port).into_iter();
+        lines.map(|line| self.names().text_to_script(line.text.as_bytes()).into_owned()).collect()
+    }
+
+    fn nodes_conf(&self, port: Port) -> String {
+        self.names().text_to_script(self.nodes().file(port, NODES_CONF).as_bytes()).into_owned()
+    }
+}
+
+impl Side for (World, Trace) {
+    fn apply(&mut self, step: &Step) -> Vec<Said> {
+        simulate(&mut self.0, &mut self.1, step)
+    }
+
+    fn log(&self, port: Port) -> Vec<String> {
+        let owner = self.0.find(port).expect("the node is there");
+        let lines = log_of(&self.0, &self.1, owner, port.number());
+        lines.iter().filter_map(|line| Some(LogLine::parse(line)?.text)).collect()
+    }
+
+    fn nodes_conf(&self, port: Port) -> String {
+        self.0.node(port).expect("the node is there").durable().text()
+    }
+}
+
+fn observe(side: &mut impl Side, logs: &mut Logs, what: &What, step: &str) -> String {
+    match what {
+        What::Step(_) => match Line::parse(step) {
+            Ok(Line::Step(step)) => shown(&step, without_pushes(side.apply(&step))),
+            other => panic!("{step} is no step: {other:?}"),
+        },
+        What::Log(ports) => ports.iter().map(|&port| logs.new_lines(side, port)).collect(),
+        What::NodesConf(ports) => ports
+            .iter()
+            .map(|&port| format!("{port}:\n{}", nodes(&side.nodes_conf(port))))
+            .collect(),
+    }
+}
+
+/// Replaces each `<id PORT>` by the id of that node.
+fn with_ids(text: &str, world: &World) -> String {
     let mut out = String::new();
     let mut rest = text;
     while let Some((before, after)) = rest.split_once("<id ") {
         let (port, after) = after.split_once('>').expect("`<id PORT>` is closed");
-        let node = Port::parse(port).and_then(|port| pair.simulated.node(port));
+        let node = Port::parse(port).and_then(|port| world.node(port));
         out += before;
         out += &node.unwrap_or_else(|| panic!("there is no node {port}")).id().to_string();
         rest = after;
     }
     out + rest
-}
-
-/// Does a step on both; the two sides, if they differ.
-pub fn compare(pair: &mut Pair, step: &Step) -> Option<[String; 2]> {
-    let [real, simulated] = pair.both(step).map(|said| shown(step, said));
-    (real != simulated).then_some([real, simulated])
 }
 
 /// What is said of a step, masked and on the wire, a line for each.
@@ -82,61 +166,20 @@ pub fn shown(step: &Step, said: Vec<Said>) -> String {
     lines.join("\n")
 }
 
-/// How much of each node's log has been compared.
+/// How many lines of each node's log have been seen.
 #[derive(Default)]
-struct Logs {
-    seen: BTreeMap<Port, [usize; 2]>,
-}
+struct Logs(BTreeMap<Port, usize>);
 
 impl Logs {
-    /// The kinds of lines that were logged since the last time, if they differ; the first time
-    /// only tells where to begin.
-    fn compare(&mut self, pair: &Pair, ports: &[Port]) -> Option<[String; 2]> {
-        let mut sides = [String::new(), String::new()];
-        for &port in ports {
-            let logs = [real_log(pair, port), simulated_log(pair, port)];
-            let begins = [usize::MAX; 2];
-            let seen = self.seen.entry(port).or_insert(begins);
-            for (index, log) in logs.iter().enumerate() {
-                let mut news: Vec<&str> =
-                    log[seen[index].min(log.len())..].iter().map(|l| &l[..]).collect();
-                // What comes on two connections at once may come in either order.
-                news.sort_unstable();
-                // How often a node knocks in vain depends on how soon a real process starts.
-                news.dedup_by(|one, other| one == other && one.ends_with(REFUSED));
-                seen[index] = log.len();
-                sides[index] += &format!("{port}:\n  {}\n", news.join("\n  "));
-            }
-        }
-        (sides[0] != sides[1]).then_some(sides)
+    /// The kinds of lines logged since the last call. The first call only sets the start.
+    fn new_lines(&mut self, side: &impl Side, port: Port) -> String {
+        let mut kinds: Vec<String> = side.log(port).iter().filter_map(|it| kind_of(it)).collect();
+        let seen = self.0.insert(port, kinds.len()).unwrap_or(usize::MAX);
+        kinds.drain(..seen.min(kinds.len()));
+        // Messages on two connections may arrive in either order.
+        kinds.sort_unstable();
+        // The number of refused connections depends on how fast a real process starts.
+        kinds.dedup_by(|one, other| one == other && one.ends_with("failed: Connection refused"));
+        format!("{port}:\n  {}\n", kinds.join("\n  "))
     }
-}
-
-const REFUSED: &str = "failed: Connection refused";
-
-fn real_log(pair: &Pair, port: Port) -> Vec<String> {
-    let lines = pair.real.nodes().log(port).into_iter();
-    let mapped =
-        lines.map(|line| pair.real.names().text_to_script(line.text.as_bytes()).into_owned());
-    mapped.filter_map(|text| kind_of(&text)).collect()
-}
-
-fn simulated_log(pair: &Pair, port: Port) -> Vec<String> {
-    let owner = pair.simulated.find(port).expect("the node is there");
-    let lines = log_of(&pair.simulated, &pair.trace, owner, port.number());
-    let texts = lines.iter().filter_map(|line| LogLine::parse(line));
-    texts.filter_map(|line| kind_of(&line.text)).collect()
-}
-
-/// The nodes.conf of these nodes, as sets of lines, if they differ.
-fn compare_files(pair: &Pair, ports: &[Port]) -> Option<[String; 2]> {
-    let mut sides = [String::new(), String::new()];
-    for &port in ports {
-        let real = pair.real.nodes().file(port, NODES_CONF);
-        let real = pair.real.names().text_to_script(real.as_bytes()).into_owned();
-        let simulated = pair.simulated.node(port).expect("the node is there").durable().text();
-        sides[0] += &format!("{port}:\n{}", nodes(&real));
-        sides[1] += &format!("{port}:\n{}", nodes(&simulated));
-    }
-    (sides[0] != sides[1]).then_some(sides)
 }

@@ -17,7 +17,7 @@
 //! differs, or may differ from run to run, and why. `log` compares what nodes have logged since the
 //! last `log`, by kind of line; `nodes.conf` compares that file of some nodes.
 
-use std::fmt;
+use std::{fmt, fs};
 
 use hashslot_core::words::Span;
 use hashslot_core::world::Setup;
@@ -74,6 +74,19 @@ pub enum Mark {
 }
 
 impl Transcript {
+    /// All files of `tests/transcripts`, by name.
+    pub fn all() -> Vec<Transcript> {
+        let entries = fs::read_dir(crate::root().join("tests/transcripts"));
+        let entries = entries.expect("the folder is there").map(|it| it.expect("it is readable"));
+        let mut paths: Vec<_> = entries.map(|entry| entry.path()).collect();
+        paths.sort();
+        let read = |path: &std::path::PathBuf| {
+            let name = path.file_stem().expect("a file has a name").to_string_lossy();
+            Transcript::read(&name, &fs::read_to_string(path).expect("a transcript is text"))
+        };
+        paths.iter().map(read).collect()
+    }
+
     /// Reads a transcript; a mistake in it fails the test.
     pub fn read(name: &str, text: &str) -> Transcript {
         let mut stage = None;

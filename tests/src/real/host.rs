@@ -18,7 +18,8 @@ use hashslot_core::node::{
 };
 use hashslot_core::words::{Addr, ConnId, Time, split_args};
 
-use super::{Connection, connect, free_port};
+use super::{Connection, connect};
+use crate::ports;
 
 /// A node that has all slots and serves them.
 pub struct Host {
@@ -45,7 +46,7 @@ fn now() -> Time {
 
 impl Host {
     pub fn start(config: Config) -> Host {
-        let port = free_port();
+        let port = ports::take(1);
         // Old enough to serve its slots.
         let start = Time::from_millis(now().millis() - 5_000);
         let node = Node::new(Setup {

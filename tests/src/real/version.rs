@@ -8,7 +8,7 @@ use hashslot_core::node::{Profile, Version};
 
 use crate::binary::root;
 
-/// Where the server of a version is; `.ci/newer` brings all but the oldest.
+/// Where the server of a version is; `.ci/servers` brings all but the oldest.
 pub fn program(version: Version) -> PathBuf {
     match version {
         Version::Redis7 => PathBuf::from("redis-server"),

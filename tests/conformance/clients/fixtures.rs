@@ -1,0 +1,122 @@
+//! The examples of `docs/automated-tests.md`, run as their readers would: tests that kill a master
+//! of a cluster of their own.
+
+use std::fs;
+use std::io::{BufRead, BufReader, Read};
+use std::path::PathBuf;
+use std::process::{Command, Stdio};
+use std::sync::mpsc;
+use std::thread;
+use std::time::Duration;
+
+use hashslot_tests::binary;
+use hashslot_tests::judges::program::{go, node, python};
+
+/// The first example in a language, alone in a folder.
+fn example(language: &str, file: &str) -> PathBuf {
+    example_of("automated-tests", language, file)
+}
+
+fn example_of(name: &str, language: &str, file: &str) -> PathBuf {
+    let path = format!("{}/../docs/{name}.md", env!("CARGO_MANIFEST_DIR"));
+    let page = fs::read_to_string(path).unwrap();
+    let (_, rest) = page.split_once(&format!("```{language}\n")).unwrap();
+    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}-{language}"));
+    let _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(&folder).unwrap();
+    fs::write(folder.join(file), rest.split_once("```").unwrap().0).unwrap();
+    folder
+}
+
+/// A path on which the program is found first.
+fn path() -> String {
+    let folder = binary().parent().unwrap().display();
+    format!("{folder}:{}", std::env::var("PATH").unwrap_or_default())
+}
+
+fn passes(command: &mut Command, expected: &str) {
+    let output = command.env("PATH", path()).stdin(Stdio::null()).output().unwrap();
+    let said = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success() && said.contains(expected), "{said}");
+}
+
+fn pytest(folder: &PathBuf) -> Option<Command> {
+    let mut command = python()?;
+    let package = concat!(env!("CARGO_MANIFEST_DIR"), "/../cli/python");
+    command
+        .args(["-m", "pytest", "-q", "-p", "hashslot.pytest_plugin", "-p", "no:cacheprovider"])
+        .current_dir(folder)
+        .env("PYTHONPATH", package)
+        .env("PYTHONDONTWRITEBYTECODE", "1")
+        .env("HASHSLOT", binary());
+    Some(command)
+}
+
+#[test]
+fn a_test_in_python_kills_a_master() {
+    let folder = example("python", "test_it.py");
+    let Some(mut command) = pytest(&folder) else { return };
+    passes(&mut command, "1 passed");
+}
+
+#[test]
+fn the_sentinel_client_of_python_follows_a_failover() {
+    let folder = example_of("sentinel", "python", "test_it.py");
+    let Some(mut command) = pytest(&folder) else { return };
+    passes(&mut command, "1 passed");
+}
+
+#[test]
+fn a_failed_test_in_python_keeps_its_run() {
+    let folder = example("python", "test_it.py");
+    let text = fs::read_to_string(folder.join("test_it.py")).unwrap();
+    fs::write(folder.join("test_it.py"), text.replace("b\"alice\"", "b\"bob\"")).unwrap();
+    let Some(mut command) = pytest(&folder) else { return };
+    let output = command.output().unwrap();
+    let said = String::from_utf8_lossy(&output.stdout);
+    assert_eq!(output.status.code(), Some(1), "{said}");
+    let run = said.lines().find_map(|line| line.strip_prefix("The run of the cluster is in "));
+    let file = run.unwrap().split(": drop").next().unwrap();
+    let played = Command::new(binary()).args(["run", file]).output().unwrap();
+    assert!(played.status.success(), "{}", String::from_utf8_lossy(&played.stderr));
+}
+
+#[test]
+fn a_test_in_javascript_kills_a_master() {
+    let folder = example("js", "it.test.mjs");
+    let Some(mut command) = node() else { return };
+    let modules = command.get_envs().find_map(|(_, modules)| modules.map(PathBuf::from)).unwrap();
+    std::os::unix::fs::symlink(modules, folder.join("node_modules")).unwrap();
+    passes(command.args(["--test", "it.test.mjs"]).current_dir(&folder), "pass 1");
+}
+
+#[test]
+fn a_test_in_go_kills_a_master() {
+    let folder = example("go", "it_test.go");
+    let Some(compiler) = go() else { return };
+    let mut command = Command::new("go");
+    command.envs(compiler.get_envs().filter_map(|(name, value)| Some((name, value?))));
+    passes(command.args(["test", "it_test.go"]).current_dir(&folder), "ok");
+}
+
+#[test]
+fn a_cluster_ends_with_the_program_that_started_it() {
+    let serve = "\"$0\" serve --redis --no-page --port 0 --ready-json & cat";
+    let mut test = Command::new("sh")
+        .args(["-c", serve])
+        .arg(binary())
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let mut output = BufReader::new(test.stdout.take().unwrap());
+    let mut ready = String::new();
+    output.read_line(&mut ready).unwrap();
+    assert!(ready.starts_with('{'), "{ready}");
+    drop(test.stdin.take());
+    test.wait().unwrap();
+    // Its output ends when nobody has it any more.
+    let (sender, ended) = mpsc::channel();
+    thread::spawn(move || sender.send(output.read_to_string(&mut ready)));
+    ended.recv_timeout(Duration::from_secs(30)).expect("the cluster ends").unwrap();
+}

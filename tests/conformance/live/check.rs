@@ -1,0 +1,113 @@
+//! `hashslot check` finds each item of the checklist on a node that has it wrong, and is silent on
+//! one that has it right.
+
+use std::net::{Ipv4Addr, TcpStream};
+use std::process::Command;
+
+use hashslot::live::Process;
+use hashslot_tests::binary;
+use hashslot_tests::judges::{Options, Servers, Side};
+use hashslot_tests::live::program;
+use hashslot_tests::ports;
+use hashslot_tests::wait::eventually;
+use serde_json::Value;
+use tempfile::TempDir;
+
+const ITEMS: usize = 12;
+/// The item that no Redis 7.0 can have right.
+const RELEASE: u64 = 12;
+
+/// A redis-server with settings of its own; it ends, and its folder goes, when this is dropped.
+struct Server {
+    _process: Process,
+    folder: TempDir,
+    port: u16,
+}
+
+impl Server {
+    /// Nothing, said plainly, if there is no redis-server here.
+    fn start(settings: impl FnOnce(u16) -> String) -> Option<Server> {
+        let program = program()?;
+        let folder = TempDir::new().unwrap();
+        certify(folder.path());
+        let port = ports::take(1);
+        let process = Process::spawn(&program, folder.path(), &settings(port), &[]).unwrap();
+        eventually("redis-server listens", || TcpStream::connect((Ipv4Addr::LOCALHOST, port)).ok());
+        Some(Server { _process: process, folder, port })
+    }
+}
+
+/// Makes a certificate that has signed itself.
+fn certify(folder: &std::path::Path) {
+    let made = Command::new("openssl")
+        .args(["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1"])
+        .args(["-nodes", "-keyout", "key", "-out", "certificate", "-subj", "/CN=hashslot"])
+        .current_dir(folder)
+        .output()
+        .expect("openssl is there");
+    assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
+}
+
+/// The report, and the exit code.
+fn check(port: u16, more: &[&str], login: &[(&str, &str)]) -> (Value, Option<i32>) {
+    let mut command = Command::new(binary());
+    command.args(["check", &format!("127.0.0.1:{port}"), "--json"]).args(more);
+    let output = command.envs(login.iter().copied()).output().expect("hashslot starts");
+    let said = String::from_utf8_lossy(&output.stdout);
+    let wrong = String::from_utf8_lossy(&output.stderr);
+    (serde_json::from_str(&said).unwrap_or_else(|_| panic!("{said}{wrong}")), output.status.code())
+}
+
+/// The numbers of the items that are open.
+fn open(report: &Value) -> Vec<u64> {
+    let items = report["items"].as_array().expect("a report has items");
+    assert_eq!(items.len(), ITEMS);
+    let open = items.iter().filter(|item| item["open"] != Value::Array(Vec::new()));
+    open.filter_map(|item| item["item"].as_u64()).collect()
+}
+
+/// The address with the minus sign is one that this machine does not have, so nobody can come in.
+#[test]
+fn each_item_is_found_on_a_node_that_has_it_wrong() {
+    let Some(server) = Server::start(|port| {
+        format!(
+            "port {port}\nbind 127.0.0.1 -203.0.113.9\nprotected-mode no\ncluster-enabled yes\n\
+             enable-debug-command yes\nenable-module-command yes\nenable-protected-configs yes\n"
+        )
+    }) else {
+        return;
+    };
+    let (report, code) = check(server.port, &[], &[]);
+    assert_eq!(open(&report), (1..=ITEMS as u64).collect::<Vec<_>>(), "{report}");
+    assert_eq!(code, Some(1));
+}
+
+#[test]
+fn nothing_is_said_of_a_node_that_has_all_right() {
+    let Some(server) = Server::start(|port| {
+        format!(
+            "port 0\ntls-port {port}\nbind 127.0.0.1\nprotected-mode yes\ncluster-enabled yes\n\
+             tls-cert-file certificate\ntls-key-file key\ntls-ca-cert-file certificate\n\
+             tls-auth-clients no\ntls-cluster yes\ntls-replication yes\n\
+             masteruser copy\nmasterauth copied\nuser default off\n\
+             user admin on >secret ~* &* +@all\n\
+             user copy on >copied resetchannels -@all +ping +psync +replconf\n\
+             user shop on >sells ~cart:* resetchannels +@all -@dangerous\n"
+        )
+    }) else {
+        return;
+    };
+    let certificate = server.folder.path().join("certificate").display().to_string();
+    let login = [("HASHSLOT_USER", "admin"), ("HASHSLOT_PASSWORD", "secret")];
+    let (report, _) = check(server.port, &["--tls", "--cacert", &certificate], &login);
+    assert_eq!(open(&report), [RELEASE], "{report}");
+}
+
+#[test]
+fn every_node_of_a_cluster_is_asked() {
+    let options = Options::default();
+    let servers = Servers::cluster(Side::Simulated, &options, 1).unwrap();
+    let (report, code) = check(servers.port(0), &[], &[]);
+    assert_eq!(report["nodes"].as_array().unwrap().len(), usize::from(options.nodes));
+    assert_eq!(code, Some(1));
+}

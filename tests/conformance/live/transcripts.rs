@@ -1,0 +1,36 @@
+//! Plays each transcript on a fresh real cluster, compares with the simulator, and renews the
+//! recording. Messages of real nodes may overtake each other, so each gets a second attempt.
+
+use hashslot::live::Program;
+use hashslot_tests::live::play::{problems, real, simulated, write_recording};
+use hashslot_tests::live::program;
+use hashslot_tests::live::transcript::Transcript;
+use hashslot_tests::report::retry;
+use hashslot_tests::seeds::map_in_parallel;
+
+/// How many clusters run at once.
+const AT_ONCE: usize = 4;
+
+fn record(program: &Program, transcript: &Transcript) -> Result<(), String> {
+    let ours = simulated(transcript);
+    let recording = retry(&transcript.name, 2, || {
+        let recording = real(program, transcript, &ours);
+        let problems = problems(transcript, &recording, &ours);
+        if problems.is_empty() { Ok(recording) } else { Err(problems.join("\n")) }
+    })?;
+    write_recording(transcript, &recording);
+    Ok(())
+}
+
+/// `HASHSLOT_TRANSCRIPT` selects transcripts by a part of their name.
+#[test]
+fn transcripts_are_the_same_on_a_real_cluster() {
+    let Some(program) = program() else { return };
+    let wanted = std::env::var("HASHSLOT_TRANSCRIPT").unwrap_or_default();
+    let mut transcripts = Transcript::all();
+    transcripts.retain(|transcript| transcript.name.contains(&wanted));
+    assert!(!transcripts.is_empty(), "no transcript is called {wanted}");
+    let results = map_in_parallel(&transcripts, AT_ONCE, |one| record(&program, one));
+    let problems: Vec<String> = results.into_iter().filter_map(Result::err).collect();
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}

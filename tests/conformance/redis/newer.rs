@@ -1,0 +1,19 @@
+//! Random data commands beside the newer servers.
+
+use hashslot_core::node::Version;
+use hashslot_tests::real::random_calls;
+
+#[test]
+fn data_commands_answer_as_on_redis_8() {
+    random_calls::compare(Version::Redis8);
+}
+
+#[test]
+fn data_commands_answer_as_on_valkey_8() {
+    random_calls::compare(Version::Valkey8);
+}
+
+#[test]
+fn data_commands_answer_as_on_valkey_9() {
+    random_calls::compare(Version::Valkey9);
+}

@@ -1,0 +1,142 @@
+//! Golden scripts on real processes: each is played as the lesson that it is, on a real cluster and
+//! on simulated ones.
+//!
+//! `HASHSLOT_SCRIPTS` says how many are played, evenly chosen from those whose path contains
+//! `SCRIPT`; `make soak` plays all. Each must be `equal`. Several are played at once, so real nodes
+//! may be late: one that is not equal is repeated alone, at most twice.
+//!
+//! Not played are scripts with a step that real nodes cannot do, those that EVIDENCE.md lists with
+//! a reason, and those that name an address outside of this machine.
+
+use std::fs;
+use std::net::IpAddr;
+use std::path::Path;
+
+use hashslot_core::lesson::Lesson;
+use hashslot_core::node::Version;
+use hashslot_core::world::step::{Line, Step};
+use hashslot_digest::as_lesson;
+use hashslot_tests::live::{can_cut, program_of};
+use hashslot_tests::report::{retried, retry};
+use hashslot_tests::scripts::{Found, scripts};
+use hashslot_tests::seeds::map_in_parallel;
+use serde_json::Value;
+
+use super::common::{command, folder, text};
+
+/// As many are played if nothing is said.
+const BY_DEFAULT: usize = 16;
+/// As many play at once: most of their time is waiting.
+const AT_ONCE: usize = 4;
+const PAGE: &str = "EVIDENCE.md";
+const HEADING: &str = "## Golden scripts beside real processes";
+
+/// The scripts of which EVIDENCE says why they differ.
+fn excused() -> Vec<String> {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(PAGE);
+    let page = fs::read_to_string(path).expect("the page is there");
+    let (_, section) = page.split_once(HEADING).expect("the section is there");
+    let section = section.split("\n## ").next().unwrap_or(section);
+    let rows = section.lines().filter(|line| line.starts_with('|'));
+    rows.flat_map(|row| row.split('`').skip(1).step_by(2))
+        .map(|name| format!("{name}.txt"))
+        .collect()
+}
+
+fn count(all: usize) -> usize {
+    match std::env::var("HASHSLOT_SCRIPTS") {
+        Ok(text) => text.parse::<usize>().expect("HASHSLOT_SCRIPTS is a number").min(all),
+        Err(_) => BY_DEFAULT.min(all),
+    }
+}
+
+fn play(found: &Found) -> Value {
+    let name = found.name.replace('/', "-").replace(".txt", "");
+    let folder = folder(&format!("golden-{name}"));
+    let lesson = as_lesson(&found.source);
+    let front = Lesson::parse(&found.name, &lesson).expect("every script is a lesson").front;
+    let server = program_of(front.version).expect("it was asked for before");
+    let mut command = command(&folder, &lesson, &["--report", "json"]);
+    let output = command.env("HASHSLOT_REDIS_SERVER", server.path()).output();
+    let output = output.expect("the binary runs");
+    let json = text(&output.stdout);
+    serde_json::from_str(&json).unwrap_or_else(|_| panic!("{name}: {}", text(&output.stderr)))
+}
+
+/// Whether a call of the script names an address that is not on this machine.
+fn names_strangers(found: &Found) -> bool {
+    let is_strange = |line: &str| {
+        let Ok(Line::Step(Step::Command { args, .. })) = Line::parse(line) else { return false };
+        let words: Vec<String> =
+            args.iter().map(|arg| String::from_utf8_lossy(arg).into_owned()).collect();
+        let address = |word: &String| word.parse::<IpAddr>().ok();
+        let is_migrate = words[0].eq_ignore_ascii_case("migrate");
+        words.iter().filter_map(address).any(|ip| !ip.is_loopback())
+            || is_migrate && words.get(1).is_some_and(|host| address(host).is_none())
+    };
+    found.source.lines().filter(|line| Line::has_prompt(line)).any(is_strange)
+}
+
+/// Whether the script forces a random number, sets a clock or starts a workload.
+fn needs_the_simulator(found: &Found) -> bool {
+    let mut steps = found.source.lines().filter_map(|line| Step::parse(line).ok());
+    steps.any(|step| {
+        matches!(
+            step,
+            Step::Roll { .. } | Step::Clock { .. } | Step::Workload { .. } | Step::WorkloadOff
+        )
+    })
+}
+
+/// The error is the report of a play that is `different` or `incomplete`.
+fn play_equal(found: &Found) -> Result<(), String> {
+    let report = play(found);
+    match report["outcome"].as_str() {
+        Some("equal") => Ok(()),
+        _ => Err(format!("{}: {}\n{report:#}", report["outcome"], report["differences"][0])),
+    }
+}
+
+#[test]
+fn golden_scripts_are_equal_on_processes_unless_a_reason_is_listed() {
+    if Version::ALL.into_iter().any(|version| program_of(version).is_none()) || !can_cut() {
+        return;
+    }
+    let excused = excused();
+    let wanted = std::env::var("SCRIPT").unwrap_or_default();
+    let may_be_played = |found: &Found| {
+        let is_playable = !needs_the_simulator(found) && !names_strangers(found);
+        is_playable && found.name.contains(&wanted) && !excused.contains(&found.name)
+    };
+    let played: Vec<Found> = scripts().into_iter().filter(may_be_played).collect();
+    let count = count(played.len());
+    assert!(count > 0, "no script is selected");
+    let chosen: Vec<&Found> = (0..count).map(|at| &played[at * played.len() / count]).collect();
+    let results = map_in_parallel(&chosen, AT_ONCE, |found| play_equal(found));
+    let repeat = |(found, result): (&&Found, Result<(), String>)| {
+        retried(&found.name, &result.err()?);
+        let report = retry(&found.name, 2, || play_equal(found)).err()?;
+        Some(format!("{}: {report}", found.name))
+    };
+    let wrong: Vec<String> = chosen.iter().zip(results).filter_map(repeat).collect();
+    println!("{count} of {} scripts are played; {} are excused", played.len(), excused.len());
+    assert!(wrong.is_empty(), "{} scripts differ:\n{}", wrong.len(), wrong.join("\n"));
+}
+
+#[test]
+fn no_real_node_is_told_of_strangers() {
+    let strange: Vec<String> =
+        scripts().iter().filter(|found| names_strangers(found)).map(|it| it.name.clone()).collect();
+    assert!(strange.contains(&"cluster/errors_of_migrate.txt".to_owned()), "{strange:?}");
+    assert!((4..10).contains(&strange.len()), "{strange:?}");
+}
+
+#[test]
+fn only_scripts_that_exist_are_excused() {
+    let scripts = scripts();
+    let excused = excused();
+    assert!(excused.len() > 20, "{excused:?}");
+    for name in excused {
+        assert!(scripts.iter().any(|found| found.name == name), "{name} is not there");
+    }
+}

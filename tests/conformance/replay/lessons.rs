@@ -1,0 +1,186 @@
+//! The lessons that come with the program, at a fast pace on processes and in containers, and the
+//! table of that.
+//!
+//! Each is played on one of the two, in turns; on both if `HASHSLOT_SCRIPTS` is set, as by
+//! `make soak`, and with `UPDATE_GOLDEN=1`.
+//!
+//! A few play at once on each target, for most of the time is waiting. A lesson that differs is
+//! played once more, and has to be equal then: here time is real, and a machine with other work may
+//! be too late for a moment; a rule that is wrong is wrong every time. With `UPDATE_GOLDEN=1` the
+//! table is written anew.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::sync::{Mutex, PoisonError};
+use std::time::Instant;
+
+use hashslot_core::lab::{SHELF, Shelf};
+use hashslot_tests::binary;
+use hashslot_tests::live::engine::{docker, image};
+use hashslot_tests::live::{can_cut, program};
+use hashslot_tests::report::{retried, retry};
+use hashslot_tests::seeds::map_in_parallel;
+use serde_json::Value;
+
+use super::common::text;
+
+const TARGETS: [&str; 2] = ["processes", "docker"];
+/// As many play at once on a target.
+const AT_ONCE: usize = 3;
+/// Whoever writes the table does so alone.
+static TABLE: Mutex<()> = Mutex::new(());
+
+fn page() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/replayed.md")
+}
+
+/// How a lesson went.
+struct Row {
+    lesson: &'static Shelf,
+    report: Value,
+}
+
+fn replay(lesson: &'static Shelf, on: &str) -> Row {
+    let mut command = Command::new(binary());
+    command.args(["replay", lesson.id, "--fast", "--report", "json", "--on", on]);
+    if on == "docker" {
+        command.args(["--image", &image()]);
+    }
+    let output = command.output().expect("the binary runs");
+    let json = text(&output.stdout);
+    let report = serde_json::from_str(&json);
+    let report = report.unwrap_or_else(|_| panic!("{}: {}", lesson.id, text(&output.stderr)));
+    Row { lesson, report }
+}
+
+impl Row {
+    fn is_equal(&self) -> bool {
+        self.report["outcome"] == "equal"
+    }
+
+    /// As a row of the table.
+    fn line(&self) -> String {
+        let explained = self.report["explained"].as_array().expect("it is a list");
+        let mut rules: Vec<&str> =
+            explained.iter().filter_map(|one| one["rule"]["section"].as_str()).collect();
+        rules.sort_unstable();
+        rules.dedup();
+        let rules = if rules.is_empty() { "-".to_owned() } else { rules.join("; ") };
+        let (file, steps) = (self.lesson.file, &self.report["steps"]);
+        let target = self.report["against"]["target"].as_str().expect("it is a word");
+        let outcome = self.report["outcome"].as_str().expect("it is a word");
+        format!("| `{file}` | `{target}` | {steps} | {outcome} | {rules} |")
+    }
+}
+
+/// Whether the lesson at this place of the shelf is played on a target.
+fn is_played(index: usize, on: &str) -> bool {
+    if let Ok(wanted) = std::env::var("SCRIPT") {
+        return SHELF[index].file.contains(&wanted);
+    }
+    let is_told = |name: &str| std::env::var_os(name).is_some();
+    let is_turn = TARGETS[index % TARGETS.len()] == on;
+    is_turn || is_told("HASHSLOT_SCRIPTS") || is_told("UPDATE_GOLDEN")
+}
+
+/// Those of a target, in the order of the shelf; the longest begin first.
+fn replay_all(on: &str) -> Vec<Row> {
+    let played = SHELF.iter().enumerate().filter(|(index, _)| is_played(*index, on));
+    let played: Vec<&'static Shelf> = played.map(|(_, lesson)| lesson).rev().collect();
+    map_in_parallel(&played, AT_ONCE, |lesson| replay(lesson, on)).into_iter().rev().collect()
+}
+
+/// The check that `.ci/run` makes after `make test`.
+#[test]
+fn a_short_lesson_is_equal_on_processes_and_in_containers() {
+    let (Some(_), Some(_)) = (program(), docker()) else { return };
+    let lesson = Shelf::find("redirects").unwrap();
+    for on in TARGETS {
+        let equal = retry(on, 2, || {
+            let row = replay(lesson, on);
+            if row.is_equal() { Ok(()) } else { Err(format!("{:#}", row.report)) }
+        });
+        equal.unwrap_or_else(|report| panic!("on {on}: {report}"));
+    }
+}
+
+#[test]
+fn shipped_lessons_are_equal_on_processes() {
+    let Some(_) = program() else { return };
+    all_are_equal("processes");
+}
+
+#[test]
+fn shipped_lessons_are_equal_in_containers() {
+    let Some(_) = docker() else { return };
+    all_are_equal("docker");
+}
+
+/// Plays all lessons on a target.
+fn all_are_equal(on: &str) {
+    if !can_cut() {
+        return;
+    }
+    binary();
+    let begun = Instant::now();
+    let mut rows = replay_all(on);
+    println!("all lessons on {on} took {:?}", begun.elapsed());
+    for row in rows.iter_mut().filter(|row| !row.is_equal()) {
+        retried(row.lesson.id, &format!("{:#}", row.report["differences"]));
+        *row = replay(row.lesson, on);
+        assert!(row.is_equal(), "{}: {:#}", row.lesson.id, row.report);
+    }
+    if std::env::var_os("UPDATE_GOLDEN").is_some() {
+        write(on, &rows);
+    }
+}
+
+/// Writes the rows of one target; those of the others stay.
+fn write(on: &str, rows: &[Row]) {
+    if rows.is_empty() {
+        return;
+    }
+    let against = &rows[0].report["against"];
+    let _alone = TABLE.lock().unwrap_or_else(PoisonError::into_inner);
+    let version = against["version"].as_str().expect("it is a text");
+    let timeout = &rows[0].report["node_timeout_ms"];
+    let seeds = &rows[0].report["seeds"];
+    let old = fs::read_to_string(page()).unwrap_or_default();
+    let rows_of = |target: &str| -> Vec<String> {
+        let row_of = |lesson: &'static Shelf| {
+            let new = rows.iter().find(|row| target == on && row.lesson.id == lesson.id);
+            let head = format!("| `{}` | `{target}` |", lesson.file);
+            let old = || old.lines().find(|line| line.starts_with(&head)).map(str::to_owned);
+            new.map(Row::line).or_else(old)
+        };
+        SHELF.iter().filter_map(row_of).collect()
+    };
+    let lines: Vec<String> = TARGETS.into_iter().flat_map(rows_of).collect();
+    let text = format!(
+        "# Do real nodes give the same answers?\n\n\
+         Yes. The tests play each lesson on Redis {version} and on {seeds} simulated clusters, and \
+         compare them with\n`hashslot replay LESSON --fast`. *Equal* means that the real nodes did \
+         nothing that no simulated\ncluster did, or that a known rule explains the difference. \
+         *Explained by* names the sections of\n[FIDELITY](FIDELITY.md) with these rules.\n\n\
+         The node timeout is {timeout} ms. *Lines* is the number of steps. [Play lessons on real\n\
+         nodes](targets.md) shows how to do this yourself. The tests write this page\n\
+         (`{TEST}`).\n\n\
+         | lesson | target | lines | outcome | explained by |\n|---|---|---|---|---|\n{}\n",
+        lines.join("\n")
+    );
+    fs::write(page(), text).expect("the page can be written");
+}
+
+const TEST: &str = "tests/conformance/replay/lessons.rs";
+
+#[test]
+fn the_table_lists_every_lesson_as_equal() {
+    let text = fs::read_to_string(page()).unwrap_or_default();
+    for (lesson, target) in SHELF.iter().flat_map(|lesson| TARGETS.map(|target| (lesson, target))) {
+        let head = format!("| `{}` | `{target}` |", lesson.file);
+        let row = text.lines().find(|line| line.starts_with(&head));
+        let row = row.unwrap_or_else(|| panic!("docs/replayed.md lacks {head}"));
+        assert!(row.contains("| equal |"), "{row}");
+    }
+}

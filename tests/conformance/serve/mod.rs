@@ -1,0 +1,4 @@
+//! The served cluster while its clock runs.
+
+mod clock;
+mod page;

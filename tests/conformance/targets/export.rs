@@ -1,0 +1,262 @@
+//! What `hashslot export` writes starts a real cluster, and `hashslot capture` finds the same one.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+
+use hashslot_tests::binary;
+use hashslot_tests::live::engine::docker_with_shell;
+use hashslot_tests::real::RealServer;
+use hashslot_tests::report::skip;
+use serde_json::Value;
+
+/// A cluster that nobody would get from `redis-cli --cluster create`.
+const UNEVEN: &str = "\
+---
+format: 1
+redis: \"7.0\"
+title: Uneven
+about: Two masters.
+minutes: 1
+misconception: \"All masters are alike.\"
+cluster: { empty: 4, node-timeout: 4s }
+---
+
+# Uneven
+
+```lab
+7000> CLUSTER ADDSLOTSRANGE 0 99 9000 16383
+OK
+7000> CLUSTER SET-CONFIG-EPOCH 1
+OK
+7001> CLUSTER ADDSLOTSRANGE 100 8999
+OK
+7001> CLUSTER SET-CONFIG-EPOCH 2
+OK
+7002> CLUSTER SET-CONFIG-EPOCH 3
+OK
+7003> CLUSTER SET-CONFIG-EPOCH 4
+OK
+7000> CLUSTER MEET 127.0.0.1 7001
+OK
+7000> CLUSTER MEET 127.0.0.1 7002
+OK
+7000> CLUSTER MEET 127.0.0.1 7003
+OK
+$ run until 7002 knows 7001
+7002> CLUSTER REPLICATE <id 7001>
+OK
+$ run until 7003 knows 7001
+7003> CLUSTER REPLICATE <id 7001>
+OK
+$ run until settled within 60s
+```
+";
+
+fn folder(name: &str) -> PathBuf {
+    let folder =
+        std::env::temp_dir().join(format!("hashslot-export-{name}-{}", std::process::id()));
+    let _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(&folder).expect("a folder");
+    fs::write(folder.join("uneven.md"), UNEVEN).expect("a lesson");
+    folder
+}
+
+fn done(output: Output) -> String {
+    let said = String::from_utf8_lossy(&output.stdout).into_owned();
+    let wrong = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{said}\n{wrong}");
+    said
+}
+
+fn hashslot(folder: &Path, args: &[&str]) -> String {
+    done(Command::new(binary()).args(args).current_dir(folder).output().expect("it runs"))
+}
+
+/// What makes the lab: its nodes, and the steps that build it.
+fn lab_of(lesson: &str) -> Vec<&str> {
+    let is_of_lab = |line: &&str| {
+        line.starts_with("cluster:") || line.starts_with("$ ") || line.contains("> CLUSTER ")
+    };
+    lesson.lines().filter(is_of_lab).filter(|line| !line.ends_with("CLUSTER NODES")).collect()
+}
+
+/// A command that logs in as the user who may do everything.
+fn as_admin(folder: &Path, args: &[&str]) -> Output {
+    let password = fs::read_to_string(folder.join("secrets/admin.password")).expect("a password");
+    Command::new(binary())
+        .args(args)
+        .args(["--tls", "--cacert", "secrets/ca.crt"])
+        .envs([("HASHSLOT_USER", "admin"), ("HASHSLOT_PASSWORD", &password)])
+        .current_dir(folder)
+        .output()
+        .expect("it runs")
+}
+
+/// The script is as good as one that is written by hand.
+fn assert_clean(folder: &Path) {
+    let mut command = Command::new("shellcheck");
+    match command.args(["--exclude=SC2317", "c.sh"]).current_dir(folder).output() {
+        Ok(output) => drop(done(output)),
+        Err(error) => skip(&format!("shellcheck cannot be started: {error}")),
+    }
+}
+
+fn say(folder: &Path, word: &str) -> Output {
+    Command::new("sh").args(["c.sh", word]).current_dir(folder).output().expect("there is sh")
+}
+
+/// Starts the nodes of a script, asks something, and stops them.
+fn with_script<T>(folder: &Path, ask: impl FnOnce() -> T) -> T {
+    let say = |word| say(folder, word);
+    assert_clean(folder);
+    let started = say("start");
+    let asked = ask();
+    // A second start finds all as it is.
+    let again = say("start");
+    let stopped = say("stop");
+    assert!(done(started).contains("The cluster is ready."));
+    assert!(done(again).contains("The cluster is ready."));
+    done(stopped);
+    asked
+}
+
+#[test]
+fn a_script_starts_the_cluster_of_a_lesson_and_it_is_captured() {
+    if !RealServer::is_installed() {
+        return;
+    }
+    let folder = folder("script");
+    let args = ["export", "script", "uneven.md", "--first-port", "22100", "--out", "c.sh"];
+    hashslot(&folder, &args);
+    let capture = || Command::new(binary()).args(["capture", "127.0.0.1:22100"]).output();
+    let captured = with_script(&folder, capture).expect("it runs");
+    assert_eq!(lab_of(&done(captured)), lab_of(UNEVEN));
+    fs::remove_dir_all(folder).expect("the folder goes");
+}
+
+#[test]
+fn one_node_starts_again_and_the_data_of_another_cluster_is_refused() {
+    if !RealServer::is_installed() {
+        return;
+    }
+    let folder = folder("again");
+    let export = |masters| {
+        let _ = fs::remove_file(folder.join("c.sh"));
+        let args = ["export", "script", "--replicas", "0", "--first-port", "22120"];
+        hashslot(&folder, &[&args[..], &["--masters", masters, "--out", "c.sh"]].concat());
+    };
+    for masters in ["1", "3"] {
+        let _ = fs::remove_dir_all(folder.join("hashslot-cluster"));
+        export(masters);
+        with_script(&folder, || ());
+    }
+    export("2");
+    let started = say(&folder, "start");
+    done(say(&folder, "stop"));
+    let told = String::from_utf8_lossy(&started.stderr);
+    assert!(!started.status.success() && told.contains("of another size"), "{started:?}");
+    fs::remove_dir_all(folder).expect("the folder goes");
+}
+
+#[test]
+fn an_image_keeps_its_name_and_too_many_nodes_are_refused() {
+    let folder = folder("image");
+    for kind in ["compose", "kubernetes"] {
+        let file = hashslot(&folder, &["export", kind, "--image", "acme/REACH:7-SUPPORT"]);
+        assert_eq!(file.matches("image: \"acme/REACH:7-SUPPORT\"\n").count(), 2, "{file}");
+    }
+    let large = ["export", "script", "--masters", "100", "--replicas", "10"];
+    let refused = Command::new(binary()).args(large).output().expect("it runs");
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("has 1100 nodes"), "{refused:?}");
+    fs::remove_dir_all(folder).expect("the folder goes");
+}
+
+#[test]
+fn a_secure_cluster_has_no_open_item_but_the_age_of_its_server() {
+    if !RealServer::is_installed() {
+        return;
+    }
+    let folder = folder("secure");
+    let args = ["export", "script", "--secure", "--first-port", "22110", "--out", "c.sh"];
+    hashslot(&folder, &args);
+    let check = || as_admin(&folder, &["check", "127.0.0.1:22110", "--json"]);
+    let report = with_script(&folder, check);
+    let said = String::from_utf8_lossy(&report.stdout);
+    let report: Value =
+        serde_json::from_str(&said).unwrap_or_else(|error| panic!("{error}: {said}"));
+    let items = report["items"].as_array().expect("items");
+    let open: Vec<u64> = items
+        .iter()
+        .filter(|item| item["open"].as_array().is_some_and(|open| !open.is_empty()))
+        .filter_map(|item| item["item"].as_u64())
+        .collect();
+    let old = 12;
+    assert!(open.iter().all(|&item| item == old), "{said}");
+    fs::remove_dir_all(folder).expect("the folder goes");
+}
+
+#[test]
+fn kubernetes_resources_fit_the_published_schemas() {
+    let validate = root().join(".tools/clients-python/bin/kubernetes-validate");
+    if !validate.exists() {
+        return skip("kubernetes-validate is not in .tools/clients-python: .ci/setup conformance");
+    }
+    let folder = folder("kubernetes");
+    hashslot(&folder, &["export", "kubernetes", "--out", "open.yaml"]);
+    hashslot(&folder, &["export", "kubernetes", "uneven.md", "--secure", "--out", "secure.yaml"]);
+    for (file, resources) in [("open.yaml", 10), ("secure.yaml", 9)] {
+        let output = Command::new(&validate).args(["--strict", file]).current_dir(&folder).output();
+        let output = output.expect("it runs");
+        let told = String::from_utf8_lossy(&output.stderr).into_owned();
+        let told = told + &*done(output);
+        assert_eq!(told.matches(" passed for resource ").count(), resources, "{file}: {told}");
+    }
+    fs::remove_dir_all(folder).expect("the folder goes");
+}
+
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the repository")
+}
+
+/// The containers of a file, which go with it.
+struct Composed<'a> {
+    compose: PathBuf,
+    folder: &'a Path,
+}
+
+impl Composed<'_> {
+    fn say(&self, words: &[&str]) -> Output {
+        let mut command = Command::new(&self.compose);
+        command.args(["--file", "compose.yaml"]).args(words).current_dir(self.folder);
+        command.output().expect("Docker Compose runs")
+    }
+}
+
+impl Drop for Composed<'_> {
+    fn drop(&mut self) {
+        self.say(&["down", "--volumes", "--timeout", "1"]);
+    }
+}
+
+#[test]
+fn compose_starts_the_cluster_of_a_lesson_and_it_is_captured() {
+    let Some((_, image)) = docker_with_shell() else { return };
+    let compose = root().join(".tools/compose/docker-compose");
+    if !compose.exists() {
+        return skip("Docker Compose is not in .tools/compose: .ci/servers");
+    }
+    let folder = folder("compose");
+    let args = ["export", "compose", "uneven.md", "--clients", "services", "--image", &image];
+    hashslot(&folder, &[&args[..], &["--secure", "--out", "compose.yaml"]].concat());
+    let composed = Composed { compose, folder: &folder };
+    done(composed.say(&["up", "--detach"]));
+    let formed = composed.say(&["wait", "form"]);
+    let told = done(composed.say(&["logs", "form"]));
+    assert!(told.contains("The cluster is ready."), "{told} {formed:?}");
+    let captured = done(as_admin(&folder, &["capture", "172.30.77.10:7000"]));
+    assert_eq!(lab_of(&captured), lab_of(UNEVEN));
+    assert!(captured.contains("| 7000 | `node-7000:7000` |"), "{captured}");
+    drop(composed);
+    fs::remove_dir_all(folder).expect("the folder goes");
+}

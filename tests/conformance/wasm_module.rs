@@ -1,0 +1,59 @@
+//! The simulator compiles to a wasm module without imports, so it can read no clock and no random
+//! numbers; and there it plays the same runs.
+
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use hashslot_tests::report::skip;
+use hashslot_tests::scripts::{Found, each, runs};
+
+#[test]
+fn a_wasm_module_without_imports_plays_the_same_run() {
+    let scripts = runs();
+    let Some(digests) = digests_in_wasm(&scripts) else { return };
+    let native =
+        each(&scripts, |found| format!("{:x}", hashslot_digest::digest(&found.source).unwrap()));
+    assert_eq!(digests.len(), native.len());
+    let pairs = native.iter().zip(&digests).zip(&scripts);
+    let differ = pairs.filter(|((native, wasm), _)| native != wasm);
+    let differ: Vec<String> = differ
+        .map(|((native, wasm), found)| format!("{}: {native} and {wasm}", found.name))
+        .collect();
+    assert!(differ.is_empty(), "native and wasm: {differ:#?}");
+}
+
+/// Builds the scripts' player for wasm; where the module is.
+fn build_module() -> PathBuf {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
+    let target = Path::new(env!("CARGO_TARGET_TMPDIR")).parent().unwrap();
+    let build = Command::new(env!("CARGO"))
+        .args(["build", "--quiet", "--package", "hashslot-digest", "--profile", "web"])
+        .args(["--target", "wasm32-unknown-unknown", "--target-dir"])
+        .arg(target)
+        .current_dir(root)
+        .output()
+        .unwrap();
+    let said = String::from_utf8_lossy(&build.stderr);
+    assert!(build.status.success(), "for wasm: rustup target add wasm32-unknown-unknown\n{said}");
+    target.join("wasm32-unknown-unknown/web/hashslot_digest.wasm")
+}
+
+/// The digests of runs that Node plays in the module, or what a panic said there; `None`, said
+/// plainly, if Node is not here.
+fn digests_in_wasm(scripts: &[Found]) -> Option<Vec<String>> {
+    let player = Path::new(env!("CARGO_MANIFEST_DIR")).join("conformance/wasm_module.mjs");
+    let mut node = Command::new("node");
+    node.arg(player).stdin(Stdio::piped()).stdout(Stdio::piped());
+    let Ok(mut child) = node.arg(build_module()).spawn() else {
+        skip("node is not installed: .ci/setup conformance");
+        return None;
+    };
+    let sources: Vec<&str> = scripts.iter().map(|found| &*found.source).collect();
+    let mut input = child.stdin.take().unwrap();
+    input.write_all(&serde_json::to_vec(&sources).unwrap()).unwrap();
+    drop(input);
+    let output = child.wait_with_output().unwrap();
+    assert!(output.status.success(), "the module is not played: {}", output.status);
+    Some(serde_json::from_slice(&output.stdout).unwrap())
+}

@@ -1,0 +1,64 @@
+//! Each lesson that comes with the program, in a real browser, from its first word to its last:
+//! all of them with the keyboard only, and some with the mouse and by touch on a phone. Those two
+//! play two lessons each in `make test`, a third in `make conformance`, and all in `make soak`.
+//!
+//! The page comes from the program that `make run` starts, and the console must stay empty.
+
+use std::ops::RangeBounds;
+use std::time::Instant;
+
+use hashslot_core::lab::SHELF;
+use hashslot_tests::browser::{Browser, CommandServer, Hand, Theme, play_lesson};
+use hashslot_tests::seeds;
+
+/// Whether a hand plays the lesson at this place of the shelf.
+fn is_played(index: usize, hand: Hand) -> bool {
+    let every = if seeds::is_thorough() { 3 } else { 15 };
+    let is_turn = match hand {
+        Hand::Keyboard => true,
+        Hand::Mouse => index.is_multiple_of(every),
+        Hand::Touch => index % every == 1,
+    };
+    is_turn || std::env::var_os("HASHSLOT_SCRIPTS").is_some()
+}
+
+async fn play_all(hand: Hand, theme: Theme, part: impl RangeBounds<usize>) {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let server = CommandServer::start();
+    let played = SHELF
+        .iter()
+        .enumerate()
+        .filter(|(index, _)| part.contains(index) && is_played(*index, hand));
+    for (_, lesson) in played {
+        let start = Instant::now();
+        let address = format!("{}#lesson={}", server.url, lesson.id);
+        let page = browser.open(&address, hand.screen(), theme).await;
+        if hand == Hand::Touch {
+            page.use_touch(hand.screen()).await;
+        }
+        play_lesson(&page, lesson.id, hand).await;
+        println!("{} by {hand:?}: {:.1} s", lesson.id, start.elapsed().as_secs_f64());
+    }
+}
+
+#[tokio::test]
+async fn lessons_are_played_with_the_mouse() {
+    play_all(Hand::Mouse, Theme::Light, ..).await;
+}
+
+#[tokio::test]
+async fn each_lesson_of_the_first_half_is_played_with_the_keyboard_only() {
+    play_all(Hand::Keyboard, Theme::Dark, ..SHELF.len() / 2).await;
+}
+
+#[tokio::test]
+async fn each_lesson_of_the_second_half_is_played_with_the_keyboard_only() {
+    play_all(Hand::Keyboard, Theme::Dark, SHELF.len() / 2..).await;
+}
+
+#[tokio::test]
+async fn lessons_are_played_by_touch_on_a_phone() {
+    play_all(Hand::Touch, Theme::Light, ..).await;
+}

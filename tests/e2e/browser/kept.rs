@@ -1,0 +1,168 @@
+//! What the browser keeps for when there is no network: the newest page that can be had is shown,
+//! and an old one never without a word.
+
+use hashslot_tests::browser::{Browser, Build, BuildServer, Page, Screen, Storage, Theme};
+use serde_json::json;
+
+/// The first version of the helper for offline, with a short list of files. Browsers still have it.
+const FIRST_HELPER: &[u8] = include_bytes!("first_sw.js");
+
+const HAS_HELPER: &str = "return navigator.serviceWorker.controller !== null;";
+/// The addresses of all that is kept, without their builds.
+const KEPT: &str = "return caches.keys()
+    .then((names) => Promise.all(names.map((name) =>
+        caches.open(name).then((cache) => cache.keys()))))
+    .then((found) => found.flat().map((it) => new URL(it.url).pathname).sort());";
+/// What the site has for others than the page: the helper itself, and where other labs are; and
+/// what is kept only once a page has needed it.
+const NOT_KEPT: [&str; 4] = ["sw.js", "worlds.json", "lessons.html", "lessons.js"];
+
+/// The addresses at which a build keeps its files, the texts of lessons among them.
+fn kept(build: &Build) -> Vec<String> {
+    let address = |name: &str| if name == "index.html" { "/".into() } else { format!("/{name}") };
+    let mut kept: Vec<String> =
+        build.names().filter(|name| !NOT_KEPT.contains(name)).map(address).collect();
+    kept.sort();
+    kept
+}
+
+async fn opened(browser: &Browser, url: &str) -> Page {
+    browser.open(&format!("{url}#lesson=redirects"), Screen::DESKTOP, Theme::Light).await
+}
+
+/// Waits until the page is of a build, and works.
+async fn assert_shows(page: &Page, build: &Build) {
+    let is_shown = format!("return document.documentElement.dataset.build === '{}';", build.name());
+    page.wait_for_value(&is_shown).await;
+    page.wait_for_text("#primary", "SET foo 1").await;
+}
+
+#[tokio::test]
+async fn a_dead_server_is_said_and_a_newer_one_is_seen() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let (old, new) = (Build::of_site(), Build::of_site().renamed('b'));
+    let mut server = BuildServer::start(&old);
+    let page = opened(&browser, &server.url).await;
+    assert_shows(&page, &old).await;
+    page.wait_for_value(HAS_HELPER).await;
+    assert_eq!(page.evaluate(KEPT).await, json!(kept(&old)));
+    assert_eq!(page.evaluate("return document.querySelector('.notice');").await, json!(null));
+
+    server.stop();
+    page.reload().await;
+    assert_shows(&page, &old).await;
+    page.wait_for_text(".notice", "The server does not answer. This is the copy").await;
+
+    server.serve(&new);
+    page.reload().await;
+    assert_shows(&page, &new).await;
+    assert_eq!(page.evaluate("return document.querySelector('.notice');").await, json!(null));
+
+    // A server that takes connections and does not answer is as good as none.
+    let kept = format!(
+        "return caches.has('hashslot {}').then((has) => caches.keys()
+            .then((names) => has && names.length === 1));",
+        new.name()
+    );
+    page.wait_for_value(&kept).await;
+    // The new helper keeps its files before it has taken over from the old one.
+    let has_taken_over = "return navigator.serviceWorker.getRegistration().then((it) =>
+        !it.installing && !it.waiting && it.active.state === 'activated');";
+    page.wait_for_value(has_taken_over).await;
+    let silent = server.hang();
+    page.reload().await;
+    assert_shows(&page, &new).await;
+    page.wait_for_text(".notice", "The server does not answer").await;
+    drop(silent);
+}
+
+#[tokio::test]
+async fn a_full_storage_changes_nothing_of_what_is_shown() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let build = Build::of_site();
+    let mut server = BuildServer::start(&build);
+    let page = opened(&browser, &server.url).await;
+    page.wait_for_value(HAS_HELPER).await;
+    page.limit_storage(1).await;
+    for letter in ['b', 'c'] {
+        let next = build.renamed(letter);
+        server.serve(&next);
+        page.reload().await;
+        assert_shows(&page, &next).await;
+    }
+}
+
+#[tokio::test]
+async fn the_first_helper_goes_with_all_that_it_kept() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let secret = b"{\"password\": \"secret\"}";
+    let new = Build::of_site();
+    let old = new.renamed('a').with("sw.js", FIRST_HELPER).with("status", secret);
+    let mut server = BuildServer::start(&old);
+    let page = opened(&browser, &server.url).await;
+    page.wait_for_value(HAS_HELPER).await;
+    let ask = "return fetch('status').then((answer) => answer.ok, () => false);";
+    assert_eq!(page.evaluate(ask).await, json!(true));
+    let kept = page.evaluate(KEPT).await;
+    assert!(kept.to_string().contains("/status"), "the first helper kept all: {kept}");
+
+    // With a full storage it shows the old page for ever; the new one takes its place.
+    page.limit_storage(1).await;
+    server.serve(&new.clone().with("status", secret));
+    page.reload().await;
+    assert_shows(&page, &new).await;
+    page.limit_storage(1 << 30).await;
+    assert_eq!(page.evaluate(ask).await, json!(true));
+    let kept = page.evaluate(KEPT).await;
+    assert!(!kept.to_string().contains("/status"), "{kept}");
+    server.stop();
+    assert_eq!(page.evaluate(ask).await, json!(false), "nobody answers in the server's place");
+}
+
+#[tokio::test]
+async fn files_of_two_builds_never_run_together() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let build = Build::of_site();
+    let other = build.renamed('b');
+    for file in ["index.html", "page.js", "hashslot.js", "hashslot_bg.wasm"] {
+        let mixed = build.clone().with(file, other.file(file));
+        let server = BuildServer::start(&mixed);
+        let page = opened(&browser, &server.url).await;
+        page.wait_for_text("[role=alert]", "may have changed to another version").await;
+    }
+    let server = BuildServer::start(&build.clone().with("worker.js", other.file("worker.js")));
+    let page = opened(&browser, &server.url).await;
+    page.wait_for_text("#crash", "the server has another version now").await;
+}
+
+#[tokio::test]
+async fn without_storage_the_page_works_and_a_reload_loses_nothing() {
+    let Some(browser) = Browser::start_with(Storage::Blocked).await else {
+        return;
+    };
+    let build = Build::of_site();
+    let mut server = BuildServer::start(&build);
+    let page = opened(&browser, &server.url).await;
+    let closed = "try { return !localStorage; } catch { return true; }";
+    assert_eq!(page.evaluate(closed).await, json!(true));
+    page.click("#primary").await;
+    page.wait_for_text(".transcript .output", "OK").await;
+    page.wait_for_text(".notice", "cannot keep your place").await;
+    page.reload().await;
+    page.wait_for_text(".transcript .output", "OK").await;
+
+    let next = build.renamed('b');
+    server.serve(&next);
+    page.reload().await;
+    page.wait_for_text(".transcript .output", "OK").await;
+    let name = page.evaluate("return document.documentElement.dataset.build;").await;
+    assert_eq!(name, json!(next.name()));
+}

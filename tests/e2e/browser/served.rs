@@ -1,0 +1,98 @@
+//! The page watches a served cluster on a manual clock. `conformance/serve/page.rs` has the tests
+//! in which the clock runs.
+
+use hashslot_tests::browser::{Browser, FileServer, Screen, Theme};
+use hashslot_tests::served::Served;
+use serde_json::json;
+
+/// A cluster with a past: it has redirected a client.
+fn stepped() -> Served {
+    let served = Served::start(&["--node-timeout", "2s"]);
+    served.perform("$ run 1s");
+    assert!(served.wire(0).ask("GET foo").starts_with("MOVED"));
+    served.perform("$ run 1s");
+    served
+}
+
+#[tokio::test]
+async fn the_page_shows_the_redirects_and_the_failover_of_a_served_cluster() {
+    let Some(browser) = Browser::start().await else { return };
+    let served = stepped();
+    let page = browser.open(&served.url, Screen::DESKTOP, Theme::Light).await;
+    page.wait_for_text("#far-end", "No client is connected").await;
+    let mut client = served.wire(1);
+    page.wait_for_text("#far-end", "1 client is connected").await;
+    let moved = client.ask("GET bar");
+    served.perform("$ run 10ms");
+    page.wait_for_text(".redirects", &moved).await;
+    served.perform(&format!("$ kill {}", served.port(0)));
+    served.perform("$ run 10s");
+    page.find(&format!("#stage .node.master[data-port='{}']", served.port(3))).await;
+    page.assert_clean().await;
+}
+
+#[tokio::test]
+async fn each_world_keeps_its_state_and_the_address_remembers_which_is_shown() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let served = stepped();
+    let address = format!("{}#lesson=redirects", served.url);
+    let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
+    page.wait_for_text("#primary", "SET foo 1").await;
+    page.click("#primary").await;
+    page.wait_for_text(".transcript .output", "OK").await;
+    page.click(".worlds button:last-child").await;
+    page.wait_for_text("#far-end", "connected").await;
+    assert_eq!(page.evaluate("return location.hash;").await, json!("#served"));
+    page.reload().await;
+    page.wait_for_text("#far-end", "connected").await;
+    page.click(".worlds button:first-child").await;
+    page.wait_for_text(".lesson", "You are back where you stopped").await;
+    page.click(".worlds button:last-child").await;
+    page.wait_for_text("#far-end", "connected").await;
+    // Whoever comes back without a reload finds all as it was.
+    page.press(",").await;
+    page.find("#past").await;
+    page.click(".worlds button:first-child").await;
+    page.wait_for_text(".transcript .output", "OK").await;
+    page.click(".worlds button:last-child").await;
+    page.find("#past").await;
+    page.assert_clean().await;
+}
+
+#[tokio::test]
+async fn a_served_cluster_fits_every_screen_and_everybody_can_use_it() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let served = stepped();
+    let mut breaches = Vec::new();
+    for (screen, name) in [(Screen::DESKTOP, "desktop"), (Screen::PHONE, "phone")] {
+        for theme in [Theme::Light, Theme::Dark] {
+            let page = browser.open(&served.url, screen, theme).await;
+            page.wait_for_text("#far-end", "connected").await;
+            page.find("#stage .node").await;
+            page.assert_fits().await;
+            breaches.extend(page.audit(name).await);
+            page.press(",").await;
+            page.find("#past").await;
+            page.assert_fits().await;
+            breaches.extend(page.audit(&format!("{name}, the past")).await);
+            page.screenshot(&format!("served-{}-{}", screen.width, theme.name())).await;
+        }
+    }
+    assert!(breaches.is_empty(), "{}", breaches.join("\n"));
+}
+
+#[tokio::test]
+async fn a_site_of_plain_files_offers_no_served_cluster() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let site = FileServer::start().await;
+    let page = browser.open(&format!("{}#served", site.url), Screen::DESKTOP, Theme::Light).await;
+    page.find("#primary").await;
+    assert_eq!(page.evaluate("return !!document.querySelector('.worlds');").await, json!(false));
+    page.assert_clean().await;
+}

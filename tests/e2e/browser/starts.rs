@@ -1,0 +1,92 @@
+//! The lab in a real browser: it starts wherever it is served from, its worker answers, it asks
+//! nobody else for anything, and it fits the screens that people have. The lesson itself is played
+//! in `lesson.rs`.
+
+use hashslot_tests::browser::{Browser, CommandServer, FileServer, Page, Screen, Theme};
+use serde_json::json;
+
+/// What the worker says when asked which version it is.
+const ENGINE: &str = concat!("engine ", env!("CARGO_PKG_VERSION"));
+
+/// A lesson whose first steps are known here.
+const LESSON: &str = "#lesson=a-master-dies";
+
+/// Its first steps.
+async fn assert_lab_works(page: &Page) {
+    page.wait_for_text("#engine", ENGINE).await;
+    page.wait_for_text(".lesson h2", "A master dies").await;
+    page.wait_for_text("#primary", "SET user:1 alice").await;
+    page.click("#primary").await;
+    page.wait_for_text(".transcript .output", "Redirected to slot [10778]").await;
+    page.wait_for_text("#says", "gets an answer: OK").await;
+    page.assert_clean().await;
+}
+
+#[tokio::test]
+async fn the_lab_starts_from_the_command_line() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let server = CommandServer::start();
+    let address = format!("{}{LESSON}", server.url);
+    let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
+    assert_lab_works(&page).await;
+}
+
+#[tokio::test]
+async fn the_lab_starts_from_any_file_server_under_a_sub_path() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let server = FileServer::start().await;
+    let address = format!("{}{LESSON}", server.url);
+    let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
+    assert_lab_works(&page).await;
+}
+
+#[tokio::test]
+async fn the_lab_fits_every_screen_in_light_and_dark() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let server = FileServer::start().await;
+    for theme in [Theme::Light, Theme::Dark] {
+        let address = format!("{}{LESSON}", server.url);
+        let page = browser.open(&address, Screen::DESKTOP, theme).await;
+        page.wait_for_text("#primary", "SET user:1 alice").await;
+        for screen in [Screen::DESKTOP, Screen::TABLET, Screen::PHONE] {
+            page.resize(screen).await;
+            page.assert_fits().await;
+            page.screenshot(&format!("lab-{}-{}", screen.width, theme.name())).await;
+        }
+        page.assert_clean().await;
+    }
+}
+
+#[tokio::test]
+async fn an_address_opens_a_lesson_and_a_wrong_one_says_which_there_are() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let server = FileServer::start().await;
+    let address = format!("{}#lesson=nothing", server.url);
+    let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
+    page.wait_for_text(".lesson .trouble", "there is no lesson nothing").await;
+    page.click("#lessons summary").await;
+    page.click("#lessons a[href='#lesson=redirects']").await;
+    page.wait_for_text("#primary", "SET foo 1").await;
+    page.wait_for_text(".top .lesson-title", "Redirects").await;
+}
+
+#[tokio::test]
+async fn the_text_of_the_lesson_is_shown_before_the_simulator_is_loaded() {
+    let Some(browser) = Browser::start().await else { return };
+    let server = FileServer::start_without_answer_to("hashslot_bg.wasm").await;
+    let page = browser.blank(Screen::DESKTOP, Theme::Light).await;
+    for (fragment, title) in [("", "First five minutes"), ("?1#lesson=redirects", "Redirects")] {
+        page.command("Page.navigate", json!({ "url": format!("{}{fragment}", server.url) })).await;
+        page.wait_for_text(".intro h2", title).await;
+        page.wait_for_text(".boot", "Starting the simulator").await;
+    }
+    page.screenshot("loading").await;
+}

@@ -1,0 +1,9 @@
+//! Random data commands beside Redis 7.0.
+
+use hashslot_core::node::Version;
+use hashslot_tests::real::random_calls;
+
+#[test]
+fn data_commands_answer_as_on_the_real_server() {
+    random_calls::compare(Version::Redis7);
+}

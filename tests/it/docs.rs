@@ -1,0 +1,150 @@
+//! What the documents name exists: the folders of scripts, the files, the links between pages.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use hashslot_core::lab::{SHELF, Shelf};
+use hashslot_core::lesson::FrontMatter;
+
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+}
+
+fn read(path: &Path) -> String {
+    fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
+}
+
+/// The README, every page of `docs/`, and the evidence for the rules.
+fn pages() -> Vec<PathBuf> {
+    let entries = fs::read_dir(root().join("docs")).unwrap();
+    let pages = entries.map(|entry| entry.unwrap().path());
+    let mut pages: Vec<PathBuf> =
+        pages.filter(|path| path.extension().is_some_and(|ending| ending == "md")).collect();
+    pages.push(root().join("README.md"));
+    pages.push(root().join("tests/EVIDENCE.md"));
+    pages.sort();
+    pages
+}
+
+/// What stands between each `before` and the next `after`.
+fn between<'a>(text: &'a str, before: &'a str, after: char) -> impl Iterator<Item = &'a str> {
+    text.split(before).skip(1).filter_map(move |rest| rest.split(after).next())
+}
+
+#[test]
+fn evidence_names_folders_of_scripts_that_exist() {
+    let text = read(&root().join("tests/EVIDENCE.md"));
+    let named: Vec<&str> =
+        between(&text, "`scripts/", '`').filter(|name| *name != "NAME").collect();
+    assert!(named.len() > 50, "the table names {} folders", named.len());
+    for name in named {
+        let folder = root().join("tests/scripts").join(name);
+        let scripts = fs::read_dir(&folder).map(Iterator::count).unwrap_or(0);
+        assert!(scripts > 0, "tests/EVIDENCE.md names scripts/{name}, which has no scripts");
+    }
+}
+
+/// The cells of each row of the tables of evidence, from `checked by` on.
+fn checks(text: &str) -> impl Iterator<Item = &str> {
+    let rules = text.lines().filter(|line| line.starts_with('|') && line.matches('|').count() >= 4);
+    rules.filter_map(|row| row.splitn(3, '|').nth(2))
+}
+
+/// Whether a name in the table stands for something that is there: a folder of golden scripts, a
+/// recorded transcript, a file of tests, or a source file with tests at its end.
+fn is_there(name: &str) -> bool {
+    if let Some(transcript) = name.strip_prefix("transcripts/") {
+        return root().join(format!("tests/transcripts/{transcript}.txt")).is_file();
+    }
+    match name.strip_prefix("scripts/") {
+        Some(_) => root().join("tests").join(name).is_dir(),
+        None => root().join(name).is_file() || root().join("core/src").join(name).is_file(),
+    }
+}
+
+#[test]
+fn evidence_names_tests_and_transcripts_that_exist() {
+    let text = read(&root().join("tests/EVIDENCE.md"));
+    let is_path = |name: &&str| name.contains('/') && !name.contains('*') && !name.contains("NAME");
+    let named: Vec<&str> = checks(&text)
+        .flat_map(|cells| cells.split('`').skip(1).step_by(2))
+        .filter(is_path)
+        .collect();
+    let compared = named.iter().filter(|name| !name.starts_with("scripts/")).count();
+    assert!(compared > 100, "the table names {compared} tests and transcripts");
+    for name in named {
+        assert!(is_there(name), "tests/EVIDENCE.md names {name}, which is not there");
+    }
+    assert!(!is_there("scripts/nothing") && !is_there("transcripts/99-nothing"));
+    assert!(!is_there("tests/tests/nothing.rs"));
+}
+
+/// The names of the rules on a page: the first cells of the tables whose head begins with `rule`.
+fn rules(text: &str) -> Vec<&str> {
+    let tables = text.split("\n| rule |").skip(1);
+    let rows =
+        tables.flat_map(|table| table.lines().skip(2).take_while(|row| row.starts_with('|')));
+    rows.filter_map(|row| row.split('|').nth(1)).collect()
+}
+
+#[test]
+fn evidence_has_a_row_for_each_rule_of_fidelity() {
+    let fidelity = read(&root().join("docs/FIDELITY.md"));
+    let evidence = read(&root().join("tests/EVIDENCE.md"));
+    assert!(rules(&fidelity).len() > 100);
+    assert_eq!(rules(&fidelity), rules(&evidence));
+}
+
+#[test]
+fn fidelity_tells_of_every_rule_that_an_explanation_names() {
+    let text = read(&root().join("docs/FIDELITY.md"));
+    for rule in hashslot_core::view::RULES {
+        assert!(text.contains(&format!("`{rule}`")), "docs/FIDELITY.md does not tell of {rule}");
+    }
+}
+
+#[test]
+fn links_between_pages_lead_somewhere() {
+    for page in pages() {
+        let text = read(&page);
+        for link in between(&text, "](", ')') {
+            let path = link.split('#').next().unwrap_or_default();
+            if path.is_empty() || path.contains("://") || path.starts_with("mailto:") {
+                continue;
+            }
+            let target = page.parent().unwrap().join(path);
+            assert!(target.exists(), "{} links to {link}, which is not there", page.display());
+        }
+    }
+}
+
+/// With `UPDATE_GOLDEN=1` it writes the page anew.
+#[test]
+fn the_list_of_lessons_says_what_the_lessons_say() {
+    let text = read(&root().join("docs/README.md"));
+    let rows: Vec<Vec<&str>> = text
+        .lines()
+        .filter(|line| line.contains("](lessons/en/"))
+        .map(|row| row.split('|').map(str::trim).collect())
+        .collect();
+    assert_eq!(rows.len(), SHELF.len());
+    for (row, shelved) in rows.iter().zip(SHELF) {
+        let front = FrontMatter::parse(shelved.source).unwrap();
+        let number = |name: &String| Shelf::find(name).unwrap().file[..2].parse::<u32>().unwrap();
+        let needs: Vec<String> = front.needs.iter().map(|it| number(it).to_string()).collect();
+        let needs = if needs.is_empty() { "nothing".to_owned() } else { needs.join(", ") };
+        let link = format!("[{}](lessons/en/{})", front.title, shelved.file);
+        assert_eq!((row[2], row[3]), (link.as_str(), front.minutes.to_string().as_str()));
+        assert_eq!(row[5], needs, "{}", shelved.file);
+    }
+}
+
+#[test]
+fn the_page_of_commands_is_that_of_the_tables() {
+    let path = root().join("docs/COMMANDS.md");
+    let page = hashslot_tests::commands::page();
+    if std::env::var_os("UPDATE_GOLDEN").is_some() {
+        fs::write(&path, &page).unwrap();
+    }
+    assert_eq!(read(&path), page, "run this test with UPDATE_GOLDEN=1");
+}

@@ -1,0 +1,197 @@
+//! Goals: how a learner reaches one, what counts, and that par is the least.
+
+use std::fs;
+use std::path::Path;
+use std::sync::Arc;
+
+use hashslot_core::lab::{Answer, Ask, Lab, Pause, Player, Request, Shown};
+use hashslot_core::lesson::{Block, Colour, Finding, Flaw, Lesson, RunnerAsk, render_all};
+use hashslot_core::words::Span;
+
+const LESSON: &str = r#"---
+format: 1
+redis: "7.0"
+title: T
+about: A
+minutes: 1
+misconception: M
+cluster: { masters: 3, replicas: 1, node-timeout: 2s }
+---
+
+```lab
+7000> SET hello world
+OK
+```
+
+```goal
+Let 7000 mark 7001 as FAIL, and read a key.
+tools: kill, GET
+limit: 4
+when: 7000 sees 7001 fail
+when: GET hello answers "world"
+hint: Kill it.
+solution: 7000> GET hello
+solution: kill 7001
+solution: run 10s
+```
+
+```lab
+7000> DBSIZE
+(integer) 1
+```
+"#;
+
+/// A lesson that stands at its goal.
+struct Table(Lab);
+
+impl Table {
+    fn new() -> Table {
+        let mut table = Table(Lab::new());
+        table.ask(Ask::OpenText { file: "t.md".to_owned(), source: LESSON.to_owned() });
+        let shown = table.shown(Ask::Continue);
+        assert!(matches!(shown.lesson.ask, RunnerAsk::Goal { .. }), "{:?}", shown.lesson.ask);
+        table
+    }
+
+    fn ask(&mut self, ask: Ask) -> Answer {
+        self.0.handle(Request { id: 1, ask }).remove(0).answer
+    }
+
+    fn shown(&mut self, ask: Ask) -> Shown {
+        match self.ask(ask) {
+            Answer::Shown(shown) | Answer::Did { shown, .. } => *shown,
+            other => panic!("{other:?}"),
+        }
+    }
+
+    /// Does lines, each after all that was done before it; what is shown then.
+    fn does(&mut self, lines: &[&str]) -> Shown {
+        for line in lines {
+            self.shown(Ask::Do { line: (*line).to_owned() });
+            self.shown(Ask::Seek { elapsed: Span::MAX });
+        }
+        self.shown(Ask::Show)
+    }
+
+    fn refusal(&mut self, line: &str) -> String {
+        match self.ask(Ask::Do { line: line.to_owned() }) {
+            Answer::Refused { hint } => hint,
+            other => panic!("{other:?}"),
+        }
+    }
+}
+
+fn spent(shown: &Shown) -> Option<u32> {
+    match shown.lesson.ask {
+        RunnerAsk::GoalVerdict { spent, .. } => spent,
+        _ => None,
+    }
+}
+
+#[test]
+fn a_goal_is_reached_on_a_run_of_its_own_and_the_lesson_goes_on() {
+    let mut table = Table::new();
+    let shown = table.does(&["7000> GET hello", "$ kill 7001", "$ events"]);
+    assert_eq!((shown.lesson.spent, shown.lesson.pause), (2, Pause::Waiting));
+    let shown = table.does(&["$ run 10s"]);
+    assert_eq!(spent(&shown), Some(2));
+    let shown = table.shown(Ask::Continue);
+    assert!(matches!(shown.lesson.ask, RunnerAsk::Perform { .. }));
+    assert!(shown.is_present && shown.branch().is_none(), "the lesson's own run is shown");
+    table.shown(Ask::Continue);
+    let shown = table.shown(Ask::Seek { elapsed: Span::MAX });
+    assert_eq!(shown.lesson.done.last().unwrap().printed, ["(integer) 1"]);
+    assert_eq!(shown.lesson.pause, Pause::Over);
+}
+
+#[test]
+fn only_tools_are_allowed_and_they_count() {
+    let mut table = Table::new();
+    assert!(table.refusal("$ crash 7001").contains("use `kill` and `GET`"));
+    assert!(table.refusal("7000> SET hello moon").contains("use `kill` and `GET`"));
+    // `> GET foo` is redirected, and costs two.
+    let shown = table.does(&["7000> CLUSTER NODES", "> GET foo", "$ run 1s", "7000> GET hello"]);
+    assert_eq!(shown.lesson.spent, 3);
+    table.does(&["$ kill 7004"]);
+    assert!(table.refusal("$ kill 7001").contains("only 4 steps"));
+    let shown = table.shown(Ask::BackToLesson);
+    assert_eq!(shown.lesson.spent, 0, "it begins again");
+    assert_eq!(spent(&table.does(&["7000> GET hello", "$ kill 7001", "$ run 10s"])), Some(2));
+}
+
+#[test]
+fn whoever_goes_back_has_not_done_what_came_later() {
+    let mut table = Table::new();
+    let before = table.does(&["7000> GET hello"]).elapsed;
+    table.does(&["$ run 1s", "$ kill 7002", "$ run 1s"]);
+    let shown = table.shown(Ask::Seek { elapsed: before });
+    assert_eq!((shown.lesson.spent, shown.lesson.pause), (1, Pause::Waiting));
+    assert_eq!(spent(&table.does(&["$ kill 7001", "$ run 10s"])), Some(2));
+}
+
+#[test]
+fn a_shown_solution_earns_nothing() {
+    let mut table = Table::new();
+    let begins = table.shown(Ask::Continue);
+    assert!(matches!(begins.lesson.ask, RunnerAsk::GoalVerdict { spent: None, .. }));
+    let shown = table.shown(Ask::WhatIf { option: 0 });
+    assert_eq!(shown.elapsed, begins.elapsed, "it is shown from its beginning");
+    assert!(shown.present > begins.present + Span::from_secs(9));
+    let shown = table.does(&["$ run 1s"]);
+    assert_eq!((spent(&shown), shown.lesson.pause), (None, Pause::Away));
+    table.shown(Ask::BackToLesson);
+    let shown = table.does(&["7000> GET hello", "> GET foo", "$ kill 7001", "$ run 10s"]);
+    assert_eq!(spent(&shown), Some(4), "one may try again");
+    table.shown(Ask::BackToLesson);
+    let shown = table.does(&["7000> GET hello", "$ kill 7001", "$ run 10s"]);
+    assert_eq!(spent(&shown), Some(2), "the best try counts");
+}
+
+#[test]
+fn a_link_opens_at_the_goal_as_it_was() {
+    let mut table = Table::new();
+    let before = table.does(&["7000> GET hello", "$ kill 7001"]);
+    let Answer::Link { text } = table.ask(Ask::Link) else { panic!("no link") };
+    let mut other = Table(Lab::new());
+    match other.ask(Ask::OpenText { file: "link".to_owned(), source: text }) {
+        Answer::Opened { shown, note: None, .. } => assert_eq!(shown.lesson, before.lesson),
+        other => panic!("{other:?}"),
+    }
+    assert_eq!(spent(&other.does(&["$ run 10s"])), Some(2));
+}
+
+/// The mistakes of a lesson's goals that a search finds.
+fn searched(file: &str, source: &str) -> (usize, Vec<Finding>) {
+    let lesson = Arc::new(Lesson::parse(file, source).unwrap());
+    let goals = lesson.blocks.iter().filter(|block| matches!(block, Block::Goal(_))).count();
+    (goals, Player::search(lesson, 20_000))
+}
+
+#[test]
+fn no_solution_costs_less_than_those_in_the_lessons() {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/lessons/en");
+    let mut count = 0;
+    for path in fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()) {
+        let (file, source) = (path.display().to_string(), fs::read_to_string(&path).unwrap());
+        let (goals, found) = searched(&file, &source);
+        let lesson = Lesson::parse(&file, &source).unwrap();
+        let found: Vec<_> = found.iter().map(|one| one.diagnostic(&lesson)).collect();
+        assert!(found.is_empty(), "{}", render_all(&found, Colour::Plain));
+        count += goals;
+    }
+    assert!(count >= 22, "{count}");
+}
+
+#[test]
+fn a_search_finds_a_cheaper_solution() {
+    let dear = LESSON.replace("solution: kill 7001", "solution: kill 7004\nsolution: kill 7001");
+    let (_, found) = searched("t.md", &dear);
+    let [Finding::Goal { flaw: Flaw::Cheaper(steps), .. }] = &found[..] else {
+        panic!("{found:?}");
+    };
+    assert_eq!(steps.len(), 2);
+    assert!(steps.contains(&"$ kill 7001".to_owned()), "{steps:?}");
+    let lesson = Arc::new(Lesson::parse("t.md", &dear).unwrap());
+    let found = Player::search(lesson, 1);
+    assert!(matches!(&found[..], [Finding::Goal { flaw: Flaw::Unproven(1), .. }]), "{found:?}");
+}

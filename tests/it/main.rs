@@ -1,0 +1,37 @@
+//! Integration tests that need only Rust: no server, no browser, no real time.
+
+#![allow(clippy::unwrap_used)]
+
+mod cli;
+mod determinism;
+mod docs;
+mod english;
+mod exploration;
+mod failover_timing;
+mod files;
+#[cfg(unix)]
+mod fuzz_corpus;
+mod lab;
+mod lesson;
+mod nodes_conf;
+#[cfg(unix)]
+mod recordings;
+mod released;
+#[cfg(unix)]
+mod replay_rules;
+mod results;
+mod runs;
+mod sentinel_faults;
+#[cfg(unix)]
+mod serve;
+mod single_timings;
+mod step_grammar;
+mod tidy;
+
+use proptest::test_runner::{Config, RngSeed};
+
+/// The same cases in every run. `HASHSLOT_SEEDS` sets their number.
+fn fixed_seed() -> Config {
+    let cases = hashslot_tests::seeds::count(256) as u32;
+    Config { cases, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..Config::default() }
+}

@@ -1,0 +1,140 @@
+//! Names that were released stay: commands, options and their values, steps, the fields of JSON.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::process::Command;
+
+use hashslot_core::lab::SHELF;
+use hashslot_core::world::condition::FORMS;
+use hashslot_core::world::step::{Line, VERBS};
+use hashslot_tests::{binary, root, shape};
+
+use super::{assert_still_there, new_release, releases};
+
+fn print(args: &[&str]) -> String {
+    let output = Command::new(binary()).args(args).current_dir(root()).output().unwrap();
+    assert!(output.status.success(), "{args:?}: {}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).unwrap()
+}
+
+/// The commands, options and named values that a help text tells of, each behind its command.
+fn words_of_help(command: &[&str], found: &mut BTreeSet<String>) {
+    let help = print(&[command, &["--help"]].concat());
+    let (mut part, mut option) = ("", String::new());
+    let mut add = |words: &[&str]| found.insert([command, words].concat().join(" "));
+    let mut commands = Vec::new();
+    for line in help.lines() {
+        let word = line.split_whitespace().next().unwrap_or_default();
+        if line.is_empty() {
+            continue;
+        }
+        if !line.starts_with(' ') {
+            part = word;
+        } else if part == "Commands:" && word != "help" {
+            commands.push(word.to_owned());
+        } else if part == "Options:" && line.trim_start().starts_with("- ") {
+            let value = line.split_whitespace().nth(1).unwrap().trim_end_matches(':');
+            add(&[&option, value]);
+        } else if part == "Options:" && word.starts_with('-') {
+            let long = line.split_whitespace().find(|word| word.starts_with("--")).unwrap();
+            option = long.to_owned();
+            add(&[long]);
+        }
+        if let Some((_, values)) = line.split_once("[possible values: ") {
+            let values = values.trim_end_matches(']').split(", ");
+            values.for_each(|value| {
+                add(&[value]);
+            });
+        }
+    }
+    for name in commands {
+        found.insert([command, &[&name]].concat().join(" "));
+        words_of_help(&[command, &[&name]].concat(), found);
+    }
+}
+
+#[test]
+fn commands_options_and_values_stay() {
+    let mut found = BTreeSet::new();
+    words_of_help(&[], &mut found);
+    assert!(found.contains("serve --trace facts") && found.contains("ctl events --limit"));
+    assert_still_there("command-line.txt", &found);
+}
+
+#[test]
+fn the_fields_of_json_stay() {
+    let mut found = BTreeSet::new();
+    for args in [
+        &["run", "8", "--json"][..],
+        &["run", "3", "--json"],
+        &["test", "--json"],
+        &["slot", "--json", "{a}b", "c"],
+        &["run", "1", "--json"],
+        &["events", "8", "--as", "json", "--all"],
+        &["explore", "--find", "stale-replica", "--json"],
+        &["odds", "tests/released/6928b8e/findings/two-masters.md", "--tries", "10", "--json"],
+        &["results", "tests/released/6928b8e/results", "--json"],
+        &["sweep", "replicas", "1", "--runs", "2", "--json"],
+    ] {
+        for line in print(args).lines() {
+            let value: serde_json::Value = serde_json::from_str(line).unwrap();
+            let kind = value["kind"].as_str().unwrap_or_default().to_owned();
+            let paths = shape::of(&value).into_iter();
+            found.extend(paths.map(|path| format!("{} {kind} {path}", args[0])));
+        }
+    }
+    assert_still_there("json.txt", &found);
+}
+
+#[test]
+fn steps_and_conditions_stay() {
+    if let Some(folder) = new_release() {
+        let steps = VERBS.iter().map(|verb| format!("{}\n", verb.example));
+        let conditions = FORMS.iter().map(|form| format!("$ run until {}\n", form.example));
+        let lessons = SHELF.iter().flat_map(|lesson| lesson.source.lines());
+        let used = lessons.filter(|line| line.starts_with("$ ") && Line::parse(line).is_ok());
+        let all: BTreeSet<String> =
+            steps.chain(conditions).chain(used.map(|line| format!("{line}\n"))).collect();
+        fs::write(folder.join("steps.txt"), all.into_iter().collect::<String>()).unwrap();
+    }
+    for release in releases() {
+        let text = fs::read_to_string(release.join("steps.txt")).unwrap();
+        assert!(text.lines().count() > 80);
+        for line in text.lines() {
+            let read = Line::parse(line).unwrap_or_else(|error| panic!("{line}: {error}"));
+            assert_eq!(Line::parse(&read.to_string()).as_ref(), Ok(&read), "{line}");
+        }
+    }
+}
+
+/// Reads the source, so that no Python is needed: public classes, attributes, functions, and the
+/// parameters on the first line of each function.
+#[test]
+fn the_names_of_the_python_package_stay() {
+    let identifier = |text: &str| -> String {
+        text.trim_start_matches([' ', '*'])
+            .chars()
+            .take_while(|&c| c.is_alphanumeric() || c == '_')
+            .collect()
+    };
+    let mut found = BTreeSet::new();
+    for file in ["__init__.py", "pytest_plugin.py"] {
+        let source = fs::read_to_string(root().join("cli/python/hashslot").join(file)).unwrap();
+        for (kind, rest) in source.lines().filter_map(|line| {
+            ["class ", "def ", "self."]
+                .into_iter()
+                .find_map(|kind| Some((kind, line.trim_start().strip_prefix(kind)?)))
+        }) {
+            let name = identifier(rest);
+            if name.starts_with('_') && !name.ends_with("__") {
+                continue;
+            }
+            found.insert(format!("{file}: {kind}{name}"));
+            if let Some((_, parameters)) = rest.split_once('(').filter(|_| kind == "def ") {
+                let names = parameters.split(", ").map(identifier).filter(|it| !it.is_empty());
+                found.extend(names.map(|parameter| format!("{file}: def {name}({parameter})")));
+            }
+        }
+    }
+    assert_still_there("python.txt", &found);
+}

@@ -1,0 +1,334 @@
+//! What people stored with a released version opens whole: to the same run, at the same place.
+//!
+//! `released/<commit>/` holds what that release wrote: links, saved runs, the progress of a
+//! browser, results, findings, and its lessons. Beside each link and run is the state that it
+//! opened to.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+use std::sync::Arc;
+
+use hashslot_core::data::dataset_digest;
+use hashslot_core::lab::{Answer, Ask, LINK_LEAD, Pause, Player, SHELF, Shown};
+use hashslot_core::lesson::{Lesson, RunnerAsk};
+use hashslot_core::words::Span;
+use hashslot_core::world::session::{Ending, Session};
+use hashslot_tests::binary;
+use serde::{Deserialize, Serialize};
+
+use super::{new_release, releases};
+use crate::lab::links::forged;
+use crate::lab::page::Page;
+
+/// What must be the same when something stored is opened; sentences may be worded better.
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+struct State {
+    lesson: Option<String>,
+    title: String,
+    digest: Vec<String>,
+    elapsed: Span,
+    present: Span,
+    block: usize,
+    pause: Pause,
+    /// Each step of the lesson that was done, and what it printed.
+    done: Vec<(String, Vec<String>)>,
+    /// The blocks of the questions that were answered.
+    answered: Vec<usize>,
+    /// The runs side by side: what was done differently, and when.
+    runs: Vec<(String, Span, Span)>,
+    /// The slots of each node at the moment that is shown.
+    nodes: BTreeMap<u16, Vec<String>>,
+}
+
+impl State {
+    fn of(text: &str, place: &str) -> State {
+        let mut page = Page::new();
+        let answer = page.open_text("stored", text);
+        let Answer::Opened { lesson, id, shown, note, .. } = answer else {
+            panic!("{place} does not open: {answer:?}")
+        };
+        assert_eq!(note, None, "{place} is not as it was");
+        let digest = page.digest();
+        State::new(id, &lesson, *shown, digest)
+    }
+
+    fn new(id: Option<String>, lesson: &Lesson, shown: Shown, digest: Vec<String>) -> State {
+        let done = shown.lesson.done.iter();
+        let nodes = shown.stage.nodes.iter();
+        State {
+            lesson: id,
+            title: lesson.front.title.clone(),
+            digest,
+            elapsed: shown.elapsed,
+            present: shown.present,
+            block: shown.lesson.block,
+            pause: shown.lesson.pause,
+            done: done.map(|done| (done.step.clone(), done.printed.clone())).collect(),
+            answered: shown.lesson.verdicts.keys().copied().collect(),
+            runs: shown.lanes.iter().map(|it| (it.name.clone(), it.from, it.until)).collect(),
+            nodes: nodes
+                .map(|node| (node.port, node.slots.iter().map(|it| format!("{it:?}")).collect()))
+                .collect(),
+        }
+    }
+}
+
+/// What a run left on each node, in the order of their ports.
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+struct Remains {
+    port: u16,
+    master: bool,
+    epoch: u64,
+    slots: String,
+    /// The digest of all keys and values, as `DEBUG DIGEST` tells it.
+    data: String,
+}
+
+impl Remains {
+    fn of(session: &Session) -> Vec<Remains> {
+        let nodes = session.world().servers().map(|(_, port, server)| (port, &server.node));
+        nodes
+            .map(|(port, node)| Remains {
+                port: port.number(),
+                master: node.is_master(),
+                epoch: node.config_epoch(),
+                slots: format!("{:?}", node.own_slots()),
+                data: dataset_digest(node.keyspace()),
+            })
+            .collect()
+    }
+}
+
+/// The files of one kind, of every release.
+fn stored(kind: &str, ending: &str) -> Vec<PathBuf> {
+    let folders = releases().into_iter().map(|release| release.join(kind));
+    let mut found: Vec<PathBuf> = folders
+        .filter(|folder| folder.is_dir())
+        .flat_map(|folder| fs::read_dir(folder).unwrap())
+        .map(|entry| entry.unwrap().path())
+        .filter(|path| path.extension().is_some_and(|it| it == ending))
+        .collect();
+    found.sort();
+    found
+}
+
+fn read(path: &Path) -> String {
+    fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
+}
+
+#[test]
+fn a_stored_link_opens_to_the_same_state() {
+    let links = stored("links", "txt");
+    assert!(links.len() >= 44, "{} links", links.len());
+    for path in links {
+        let found = State::of(&read(&path), &path.display().to_string());
+        let known = path.with_extension("json");
+        if std::env::var_os("UPDATE_GOLDEN").is_some() {
+            fs::write(&known, serde_json::to_string_pretty(&found).unwrap() + "\n").unwrap();
+        }
+        let expected: State = serde_json::from_str(&read(&known)).unwrap();
+        assert_eq!(found, expected, "{}", path.display());
+    }
+}
+
+#[test]
+fn a_stored_lesson_is_still_right() {
+    let lessons = [stored("lessons", "md"), stored("findings", "md")].concat();
+    assert!(lessons.len() >= 37, "{} lessons", lessons.len());
+    for path in lessons {
+        let lesson = Lesson::parse(&path.display().to_string(), &read(&path));
+        let lesson = lesson.unwrap_or_else(|mistakes| panic!("{mistakes:#?}"));
+        let player = Player::test(Arc::new(lesson));
+        assert!(player.findings().is_empty(), "{:#?}", player.findings());
+    }
+}
+
+#[test]
+fn a_stored_run_is_played_to_the_same_end() {
+    let runs = stored("sessions", "session");
+    assert!(runs.len() >= 12, "{} runs", runs.len());
+    let mut torn = 0;
+    for path in runs {
+        let text = read(&path);
+        let (session, ending) = Session::open(&text).unwrap();
+        // The list of commands is part of what was answered, and it grows.
+        let lists_commands = text.contains("COMMAND");
+        match ending {
+            Ending::Same => {}
+            Ending::Differs { .. } => assert!(lists_commands, "{}", path.display()),
+            // A server that was killed wrote no last line.
+            Ending::Missing => torn += 1,
+        }
+        let end = |text: &str| text.lines().take_while(|line| !line.starts_with("end ")).count();
+        let again = session.save().unwrap();
+        assert!(text.lines().take(end(&text)).eq(again.lines().take(end(&again))), "{again}");
+        let found = Remains::of(&session);
+        let known = path.with_extension("json");
+        if std::env::var_os("UPDATE_GOLDEN").is_some() {
+            fs::write(&known, serde_json::to_string_pretty(&found).unwrap() + "\n").unwrap();
+        }
+        let expected: Vec<Remains> = serde_json::from_str(&read(&known)).unwrap();
+        assert_eq!(found, expected, "{}", path.display());
+    }
+    assert!(torn > 0, "a server that was killed left a run without its last line");
+}
+
+#[test]
+fn the_progress_of_a_browser_opens_where_each_lesson_was_left() {
+    let all = stored("", "json").into_iter().filter(|path| path.ends_with("progress.json"));
+    let mut opened = 0;
+    for path in all {
+        let kept: BTreeMap<String, String> = serde_json::from_str(&read(&path)).unwrap();
+        for (key, value) in &kept {
+            let Some(id) = key.strip_prefix("hashslot lesson ") else { continue };
+            let (word, link) = value.split_once(' ').unwrap();
+            let state = State::of(link, key);
+            assert_eq!(state.lesson.as_deref(), Some(id));
+            assert_eq!(state.pause == Pause::Over, word == "done", "{key}");
+            assert!(!state.done.is_empty(), "{key}");
+            opened += 1;
+        }
+    }
+    assert!(opened >= 36, "{opened} lessons");
+}
+
+fn hashslot(args: &[&str], folder: &Path) -> Output {
+    Command::new(binary()).args(args).current_dir(folder).output().unwrap()
+}
+
+#[test]
+fn stored_results_give_the_same_table() {
+    let tables = stored("", "csv");
+    assert!(!tables.is_empty());
+    for path in tables {
+        let output = hashslot(&["results", "results", "--csv"], path.parent().unwrap());
+        let table = String::from_utf8(output.stdout).unwrap();
+        assert_eq!((output.status.code(), table), (Some(0), read(&path)));
+    }
+}
+
+#[test]
+fn stored_findings_are_merged_and_keep_their_lessons() {
+    let files = stored("findings", "jsonl");
+    assert!(!files.is_empty());
+    for path in files {
+        let folder = tempfile::tempdir().unwrap();
+        let args = ["explore", "--merge", path.to_str().unwrap(), "--out", "."];
+        let output = hashslot(&args, folder.path());
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        for line in read(&path).lines() {
+            let finding: serde_json::Value = serde_json::from_str(line).unwrap();
+            let file = format!("{}.md", finding["trouble"].as_str().unwrap());
+            assert_eq!(read(&folder.path().join(file)), finding["lesson"]);
+        }
+    }
+}
+
+/// A later correction changes digests. The stored files stand in for that with a changed digest.
+#[test]
+fn a_link_with_an_older_digest_opens_whole_and_says_so() {
+    let release = releases().into_iter().find(|path| path.ends_with("6928b8e")).unwrap();
+    let path = release.join("links/own-runs-and-answers.txt");
+    let expected: State = serde_json::from_str(&read(&path.with_extension("json"))).unwrap();
+    for version in ["0.1.0", env!("CARGO_PKG_VERSION")] {
+        let link = forged(read(&path).trim(), |saved| {
+            (saved["h"], saved["v"]) = ("0123456789abcdef".into(), version.into());
+        });
+        let mut page = Page::new();
+        let Answer::Opened { lesson, id, shown, note, .. } = page.open_text("link", &link) else {
+            panic!("it does not open")
+        };
+        let note = note.unwrap();
+        assert!(note.contains(version) && note.contains("the simulator"), "{note}");
+        assert_eq!(State::new(id, &lesson, *shown, page.digest()), expected);
+    }
+}
+
+#[test]
+fn a_run_with_an_older_digest_opens_in_every_command_and_says_so() {
+    let release = releases().into_iter().find(|path| path.ends_with("6928b8e")).unwrap();
+    let text = read(&release.join("sessions/own-runs-and-answers.session"));
+    let (run, _) = text.rsplit_once('=').unwrap();
+    let folder = tempfile::tempdir().unwrap();
+    fs::write(folder.path().join("old.session"), format!("{run}=0123456789abcdef\n")).unwrap();
+    // `run` verifies a file, so another digest is its exit code 1.
+    for (command, code) in [(&["run"][..], 1), (&["events"], 0), (&["shell", "--load"], 0)] {
+        let output = hashslot(&[command, &["old.session"]].concat(), folder.path());
+        let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert!(said.contains("plays the run differently"), "{command:?}: {said}");
+        assert_eq!(output.status.code(), Some(code), "{command:?}: {said}");
+    }
+}
+
+/// With `STORE_RELEASE`, the files are kept as those of a new release.
+#[test]
+fn what_this_version_stores_opens_again() {
+    let scratch = tempfile::tempdir().unwrap();
+    let folder = new_release().unwrap_or_else(|| scratch.path().to_owned());
+    let store = |kind: &str, name: &str, text: &str| {
+        fs::create_dir_all(folder.join(kind)).unwrap();
+        fs::write(folder.join(kind).join(name), text).unwrap();
+    };
+    let mut kept = BTreeMap::from([
+        ("hashslot last".to_owned(), "a-master-dies".to_owned()),
+        ("hashslot theme".to_owned(), "dark".to_owned()),
+    ]);
+    for shelved in SHELF {
+        store("lessons", shelved.file, shelved.source);
+        let mut page = Page::at(shelved.id);
+        page.play_until(|shown| shown.lesson.done.len() >= 2);
+        let begun = page.link();
+        page.play_until(|shown| shown.lesson.pause == Pause::Over);
+        page.present();
+        let done = page.link();
+        assert_eq!(State::of(&done, shelved.id).pause, Pause::Over);
+        store("links", &format!("end-of-{}.txt", shelved.id), &(done.clone() + "\n"));
+        let value = match kept.len() % 2 {
+            0 => format!("begun {begun}"),
+            _ => format!("done {done}"),
+        };
+        kept.insert(format!("hashslot lesson {}", shelved.id), value);
+    }
+    store("", "progress.json", &(serde_json::to_string_pretty(&kept).unwrap() + "\n"));
+    for (name, mut page) in [
+        ("just-opened", Page::at("redirects")),
+        ("own-runs-and-answers", own_runs()),
+        ("own-lesson", own_lesson(1)),
+        ("own-lesson-of-200-kb", own_lesson(4_000)),
+    ] {
+        store("links", &format!("{name}.txt"), &(page.link() + "\n"));
+        assert!(page.link().starts_with(LINK_LEAD));
+        store("sessions", &format!("{name}.session"), &page.saved().1);
+    }
+}
+
+/// Wrong answers, counter-runs, and runs of one's own, one of them in the past.
+fn own_runs() -> Page {
+    let mut page = Page::at("a-master-dies");
+    page.play_until(|shown| matches!(shown.lesson.ask, RunnerAsk::Predict { .. }));
+    page.shown(Ask::Choose { option: 2 });
+    page.shown(Ask::WhatIf { option: 2 });
+    page.shown(Ask::Seek { elapsed: Span::from_secs(1) });
+    page.print("$ kill 7002");
+    page.print("$ run 12s");
+    page.print("> SET user:1 \"two words\"");
+    page.shown(Ask::PlayOn);
+    page.shown(Ask::BackToLesson);
+    page.print("$ partition 7000 7003 | 7001 7002 7004 7005");
+    page.shown(Ask::PlayOn);
+    page
+}
+
+/// A lesson that does not come with the program, with so many paragraphs more.
+fn own_lesson(paragraphs: usize) -> Page {
+    let shelved = SHELF.iter().find(|shelved| shelved.id == "redirects").unwrap();
+    let more =
+        (0..paragraphs).map(|number| format!("\n\nParagraph {number}: gr\u{fc}\u{df}e, <b>."));
+    let source = [shelved.source.replace("user:1", "user:2"), more.collect(), "\n".into()].concat();
+    let mut page = Page::new();
+    page.open("my own lesson.md", &source);
+    page.play_until(|shown| shown.lesson.done.len() >= 2);
+    page
+}

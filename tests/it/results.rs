@@ -1,0 +1,221 @@
+//! A made-up class: thirty students play a lesson in the lab and save it, and `hashslot results`
+//! reads what they did. Each can get a variant of the lesson.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+
+use hashslot_core::lab::{Answer, Ask, Lab, Request, Shown};
+use hashslot_core::lesson::{Block, Lesson, RunnerAsk};
+use hashslot_core::words::Span;
+use hashslot_tests::binary;
+use serde_json::Value;
+
+const LESSON: &str = "hash-slots";
+const STUDENTS: usize = 30;
+
+/// What a student must be credited with.
+#[derive(Debug, Default, PartialEq)]
+struct Credit {
+    answered: usize,
+    right: usize,
+    reached: usize,
+}
+
+struct Student(Lab);
+
+impl Student {
+    fn ask(&mut self, ask: Ask) -> Answer {
+        self.0.handle(Request { id: 1, ask }).remove(0).answer
+    }
+
+    fn shown(&mut self, ask: Ask) -> Box<Shown> {
+        match self.ask(ask) {
+            Answer::Shown(shown) | Answer::Did { shown, .. } => shown,
+            other => panic!("{other:?}"),
+        }
+    }
+
+    /// Plays the lesson; every student answers in a way of their own, and stops after so many
+    /// questions. What they have saved in the end.
+    fn play(number: usize, questions_max: usize) -> (String, Credit) {
+        let mut student = Student(Lab::new());
+        let opened = student.ask(Ask::Open { lesson: LESSON.to_owned() });
+        let Answer::Opened { lesson, mut shown, .. } = opened else { panic!("{opened:?}") };
+        let mut credit = Credit::default();
+        while credit.answered < questions_max && shown.lesson.ask != RunnerAsk::Done {
+            shown = student.go_on(&lesson, &shown.lesson.ask, number, &mut credit);
+        }
+        match student.ask(Ask::Link) {
+            Answer::Link { text } => (text, credit),
+            other => panic!("{other:?}"),
+        }
+    }
+
+    fn go_on(
+        &mut self,
+        lesson: &Lesson,
+        ask: &RunnerAsk,
+        number: usize,
+        credit: &mut Credit,
+    ) -> Box<Shown> {
+        let shown = match ask {
+            RunnerAsk::Predict { block } => {
+                let Block::Predict(predict) = &lesson.blocks[*block] else { panic!() };
+                self.shown(Ask::Choose { option: (number + block) % predict.options.len() })
+            }
+            RunnerAsk::Quiz { block } => {
+                let Block::Quiz(quiz) = &lesson.blocks[*block] else { panic!() };
+                self.shown(Ask::ChooseAll { options: vec![(number + block) % quiz.options.len()] })
+            }
+            // Every second student reaches the goal.
+            RunnerAsk::Goal { block } if number.is_multiple_of(2) => {
+                let Block::Goal(goal) = &lesson.blocks[*block] else { panic!() };
+                credit.reached += 1;
+                for counter in &goal.solution {
+                    self.shown(Ask::Do { line: counter.step.to_string() });
+                    self.shown(Ask::Seek { elapsed: Span::MAX });
+                }
+                self.shown(Ask::Show)
+            }
+            _ => return self.shown(Ask::Continue),
+        };
+        match &shown.lesson.ask {
+            RunnerAsk::Verdict { chosen, right, .. } => {
+                credit.answered += 1;
+                credit.right += usize::from(Some(*chosen) == *right);
+            }
+            RunnerAsk::QuizVerdict { is_right, .. } => {
+                credit.answered += 1;
+                credit.right += usize::from(*is_right);
+            }
+            _ => {}
+        }
+        shown
+    }
+}
+
+fn folder(name: &str) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    let _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(&folder).unwrap();
+    folder
+}
+
+fn run(folder: &Path, args: &[&str]) -> Output {
+    Command::new(binary()).args(args).current_dir(folder).output().unwrap()
+}
+
+fn results(args: &[&str], folder: &Path) -> Output {
+    run(folder, &[&["results"], args].concat())
+}
+
+fn text(bytes: &[u8]) -> String {
+    String::from_utf8(bytes.to_vec()).unwrap()
+}
+
+#[test]
+fn a_class_gets_what_it_has_earned() {
+    let folder = folder("class");
+    let mut credits = Vec::new();
+    for number in 0..STUDENTS {
+        let questions_max = if number % 5 == 4 { 2 } else { usize::MAX };
+        let (saved, credit) = Student::play(number, questions_max);
+        // A platform hands out one folder for each student.
+        let own = folder.join(format!("student {number:02}"));
+        fs::create_dir(&own).unwrap();
+        fs::write(own.join("hashslot.lab"), saved).unwrap();
+        credits.push(credit);
+    }
+    fs::write(folder.join("README.md"), "The class of Monday.").unwrap();
+    let output = results(&[".", "--csv"], &folder);
+    assert_eq!(output.status.code(), Some(0), "{}", text(&output.stderr));
+    assert!(text(&output.stderr).contains("skipped  README: it is not a saved lab"));
+    let table = text(&output.stdout);
+    let rows: Vec<Vec<&str>> =
+        table.lines().skip(1).map(|line| line.split(',').collect()).collect();
+    assert_eq!(rows.len(), STUDENTS);
+    for (number, (row, credit)) in rows.iter().zip(&credits).enumerate() {
+        let number_in = |column: usize| row[column].parse::<usize>().unwrap();
+        assert_eq!(row[0], format!("student {number:02}"));
+        let found = Credit { answered: number_in(3), right: number_in(4), reached: number_in(6) };
+        assert_eq!(found, *credit, "{row:?}");
+        assert_eq!(number_in(7), 3 * credit.reached, "the solution takes par: {row:?}");
+        assert_eq!(row[8], if number % 5 == 4 { "no" } else { "yes" });
+        assert_eq!(row[9], "", "it is as it was saved");
+    }
+    assert!(credits.iter().any(|one| one.right != credits[0].right), "they differ");
+    let shown = text(&results(&["."], &folder).stdout);
+    assert!(shown.contains("the hardest questions first:"), "{shown}");
+    let lines = text(&results(&[".", "--json"], &folder).stdout);
+    assert!(lines.lines().all(|line| serde_json::from_str::<Value>(line).is_ok()));
+}
+
+#[test]
+fn a_file_that_was_changed_is_found() {
+    let folder = folder("changed");
+    let (saved, _) = Student::play(1, 2);
+    let at = saved.len() / 2;
+    let other = if &saved[at..=at] == "A" { "B" } else { "A" };
+    fs::write(folder.join("=ann.lab"), &saved).unwrap();
+    fs::write(folder.join("bob.lab"), format!("{}{other}{}", &saved[..at], &saved[at + 1..]))
+        .unwrap();
+    let output = results(&["=ann.lab", "bob.lab", "--csv"], &folder);
+    assert_eq!(output.status.code(), Some(1));
+    let table = text(&output.stdout);
+    assert!(table.contains("\n\"'=ann\",Hash slots,"), "a name is no formula: {table}");
+    assert!(table.contains("\nbob,,,,,,,,,ask the student to save the file again: "), "{table}");
+    let nothing = results(&["none"], &folder);
+    assert_eq!(nothing.status.code(), Some(2), "{}", text(&nothing.stdout));
+}
+
+/// The second row needs another slot and another node in the answers.
+const VARIED: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: Where?\nabout: A\nminutes: 1\n\
+misconception: M\nvariants: |\n  user:1, 10778, 7001\n  cart:2, 13807, 7002\n\
+cluster: { masters: 3, replicas: 0, node-timeout: 5s, seed: 1 }\n---\n\n\
+`user:1` is on 7001.\n\n```predict\nask: Where is `user:1`?\n7000> GET user:1\n\
+( ) (nil)\n    never: 7000 does not know.\n( ) (error) MOVED 10778 127.0.0.1:7001\n\
+( ) \"x\"\n    never: Nobody has set it.\n```\n";
+
+#[test]
+fn neighbours_get_variants_of_one_lesson() {
+    let folder = folder("variants");
+    fs::write(folder.join("where.md"), VARIED).unwrap();
+    let names: Vec<String> = (0..STUDENTS).map(|number| format!("student {number:02}")).collect();
+    fs::write(folder.join("class.txt"), names.join("\r\n")).unwrap();
+    let args = ["variant", "where.md", "--students", "class.txt"];
+    let written = run(&folder, &[&args[..], &["--out", "monday"]].concat());
+    assert_eq!(written.status.code(), Some(0), "{}", text(&written.stderr));
+
+    let texts: Vec<String> = names
+        .iter()
+        .map(|name| fs::read_to_string(folder.join("monday").join(format!("{name}.md"))).unwrap())
+        .collect();
+    let count = |part: &str| texts.iter().filter(|text| text.contains(part)).count();
+    assert_eq!(count("`user:1` is on 7001.") + count("`cart:2` is on 7002."), STUDENTS);
+    assert!((5..=25).contains(&count("user:1")), "{}", count("user:1"));
+    let first = count("GET user:1\n( ) (nil)") + count("GET cart:2\n( ) (nil)");
+    assert!((3..=20).contains(&first), "the same option comes first for {first} students");
+    let tested = run(&folder, &["test", "monday"]);
+    assert_eq!(tested.status.code(), Some(0), "{}", text(&tested.stderr));
+
+    let again = run(&folder, &["variant", "where.md", "--student", &names[7]]);
+    assert_eq!(text(&again.stdout), texts[7], "a name always gives the same text");
+    let links = run(&folder, &[&args[..], &["--link", "https://example.org/lab/"]].concat());
+    let links = text(&links.stdout);
+    let (_, link) = links.lines().nth(8).and_then(|row| row.split_once('#')).unwrap();
+    let open = Ask::OpenText { file: "link".to_owned(), source: link.to_owned() };
+    let Answer::Opened { lesson, .. } = Student(Lab::new()).ask(open) else { panic!("{link}") };
+    assert_eq!(lesson.source, texts[7]);
+}
+
+#[test]
+fn a_variant_that_is_wrong_is_found() {
+    let folder = folder("wrong-variant");
+    fs::write(folder.join("right.md"), VARIED).unwrap();
+    fs::write(folder.join("wrong.md"), VARIED.replace("13807, 7002", "13807, 7000")).unwrap();
+    assert_eq!(run(&folder, &["test", "right.md"]).status.code(), Some(0));
+    let wrong = run(&folder, &["test", "wrong.md"]);
+    assert_eq!(wrong.status.code(), Some(1));
+    assert!(text(&wrong.stderr).contains("cart:2, 13807, 7000"), "{}", text(&wrong.stderr));
+}

@@ -1,0 +1,16 @@
+//! Byte-for-byte comparison of the replies of two connections.
+
+use super::{Connection, call};
+
+/// Compares the replies to lines, each connection keeping its state.
+pub fn assert_same_replies(real: &mut Connection, ours: &mut Connection, lines: &[&str]) {
+    let mut differences = String::new();
+    for line in lines {
+        let [real, ours] = [real.call(&call(line)), ours.call(&call(line))];
+        if real.bytes != ours.bytes {
+            let (real, ours) = (real.bytes.escape_ascii(), ours.bytes.escape_ascii());
+            differences += &format!("{line}\n  real: {real}\n  ours: {ours}\n");
+        }
+    }
+    assert!(differences.is_empty(), "{differences}");
+}

@@ -1,8 +1,0 @@
-//! The lab without a page: what is asked of it, and what it answers.
-
-mod faults;
-mod hostile;
-mod lessons;
-mod links;
-mod page;
-mod released;

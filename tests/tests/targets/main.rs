@@ -1,9 +1,0 @@
-//! What is done to real nodes is seen from outside, on every target, and nothing is left behind.
-
-#![cfg(unix)]
-
-mod export;
-mod faults;
-mod leftovers;
-mod lessons;
-mod troubles;
