@@ -9,11 +9,15 @@ jobs:
   # The page is the same everywhere. Here every package is made and tried, as by `make package`.
   linux:
     runs-on: ubuntu-latest
+    # `make package` installs Debian packages and starts a Docker engine, so it needs Debian and root.
+    container:
+      image: rust:1.95-bookworm
+      options: --privileged --init --shm-size 2g
     steps:
       - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$PWD"
+      - run: .ci/setup containers
       - run: make package
-        env:
-          CI: "true"
       - uses: actions/upload-artifact@v4
         with:
           name: site
@@ -30,8 +34,8 @@ jobs:
     strategy:
       matrix:
         include:
-          - { os: ubuntu-latest, target: x86_64 }
-          - { os: ubuntu-latest, target: aarch64 }
+          - { os: ubuntu-latest, target: x86_64, manylinux: auto }
+          - { os: ubuntu-latest, target: aarch64, manylinux: "2_28" }
           - { os: macos-latest, target: x86_64 }
           - { os: macos-latest, target: aarch64 }
           - { os: windows-latest, target: x64 }
@@ -45,7 +49,7 @@ jobs:
       - uses: PyO3/maturin-action@v1
         with:
           target: ${{ matrix.target }}
-          manylinux: auto
+          manylinux: ${{ matrix.manylinux || 'auto' }}
           args: --release --locked --manifest-path cli/Cargo.toml --out dist
       - uses: actions/upload-artifact@v4
         with:
