@@ -10,9 +10,9 @@ extern "C" {
     pub fn report(error: &str);
 }
 
-/// Reports every panic of the page's own thread.
+/// Reports every panic of the page's own thread. Yew would replace a hook that is set directly.
 pub fn install_panic_hook() {
-    std::panic::set_hook(Box::new(|panic| {
+    yew::set_custom_panic_hook(Box::new(|panic| {
         let error = panic.to_string();
         console::error!(&error);
         report(&error);

@@ -56,7 +56,7 @@ async fn a_panic_on_the_page_and_a_worker_that_cannot_start_are_reported() {
 async fn a_panic_in_a_study_is_reported_above_the_sheet() {
     let Some(browser) = Browser::start().await else { return };
     let server = FileServer::start().await;
-    let page = open_study(&browser, &server, "$ run 1s", "search").await;
+    let page = open_study(&browser, &server, "$ kill 7001", "search").await;
     page.evaluate(CORRUPT_REQUESTS).await;
     page.click("#study-search button.primary").await;
     assert_reported(&page, PANIC).await;

@@ -6,7 +6,7 @@ use hashslot_tests::browser::{
 };
 
 #[tokio::test]
-async fn a_large_cluster_says_how_far_it_is_and_forms_or_is_stopped() {
+async fn slow_a_large_cluster_says_how_far_it_is_and_forms_or_is_stopped() {
     let Some(browser) = Browser::start().await else {
         return;
     };

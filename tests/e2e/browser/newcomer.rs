@@ -106,7 +106,7 @@ impl Newcomer<'_> {
 }
 
 #[tokio::test]
-async fn a_newcomer_sees_a_master_die_in_ten_minutes() {
+async fn slow_a_newcomer_sees_a_master_die_in_ten_minutes() {
     let Some(browser) = Browser::start().await else {
         return;
     };

@@ -1,8 +1,6 @@
 //! Where a person is: in which lesson, at which moment of its run, and whose place in it that is.
 
-use hashslot_core::lesson::RunnerAsk;
-use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme, Twin};
-use hashslot_tests::wait::TIMEOUT;
+use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme};
 use serde_json::json;
 
 use super::lesson::play_until;
@@ -16,23 +14,6 @@ async fn opened(screen: Screen) -> Option<(Browser, FileServer, Page)> {
     Some((browser, server, page))
 }
 
-/// The stored progress, as soon as it is the place where the lesson waits for this step.
-async fn kept(page: &Page, step: &str) -> String {
-    let read = "return localStorage.getItem('hashslot lesson a-master-dies');";
-    let poll = async {
-        loop {
-            let kept = page.wait_for_value(read).await.as_str().unwrap().to_owned();
-            let (_, link) = kept.split_once(' ').unwrap();
-            if let RunnerAsk::Perform { action, .. } = Twin::of_text(link).waits_for()
-                && action.to_string().contains(step)
-            {
-                return kept;
-            }
-        }
-    };
-    tokio::time::timeout(TIMEOUT, poll).await.unwrap_or_else(|_| panic!("{step} is not stored"))
-}
-
 /// Goes to what the address asks for; what was done before counts no more.
 async fn go_to(page: &Page, hash: &str) {
     let script = format!("window.done = null; location.hash = {}; return true;", json!(hash));
@@ -43,16 +24,16 @@ async fn go_to(page: &Page, hash: &str) {
 async fn who_looks_at_a_shared_lab_keeps_the_own_place() {
     let Some((_browser, _server, page)) = opened(Screen::DESKTOP).await else { return };
     play_until(&page, "SET hello world").await;
-    let shared = kept(&page, "SET hello world").await;
+    let shared = page.progress_at("a-master-dies", "SET hello world").await;
     let (_, link) = shared.split_once(' ').expect("whether it is done, and a link");
     play_until(&page, "$ run until 7004").await;
-    let own = kept(&page, "$ run until 7004").await;
+    let own = page.progress_at("a-master-dies", "$ run until 7004").await;
 
     // As if somebody had sent the link.
     go_to(&page, link).await;
     page.wait_for_text(".visit", "Your own place in this lesson is kept").await;
     play_until(&page, "$ kill 7001").await;
-    assert_eq!(kept(&page, "$ run until 7004").await, own);
+    assert_eq!(page.progress_at("a-master-dies", "$ run until 7004").await, own);
 
     go_to(&page, "lesson=a-master-dies").await;
     page.wait_for_text("#primary", "$ run until 7004").await;

@@ -76,7 +76,7 @@ async fn a_lesson_that_came_by_a_link_goes_on_where_it_was_left() {
     wait_until_kept(&page, "own-").await;
     page.reload().await;
     do_step(&page, "SET bar 2", "GET foo").await;
-    page.still().await;
+    page.progress_at("own-", "GET foo").await;
     // The link of the invitation once more, another day.
     page.go("about:blank").await;
     page.go(&address).await;

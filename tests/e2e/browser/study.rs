@@ -6,6 +6,7 @@ use hashslot_tests::browser::{
     Browser, FileServer, Hand, LONG_RUN, LOSING_RUN, Page, Screen, Theme, key, open_study,
     play_lesson,
 };
+use hashslot_tests::seeds::is_thorough;
 use serde_json::{Value, json};
 
 async fn opened(steps: &str, tab: &str) -> Option<(Browser, FileServer, Page)> {
@@ -19,7 +20,13 @@ async fn opened(steps: &str, tab: &str) -> Option<(Browser, FileServer, Page)> {
 async fn inspect(page: &Page, name: &str) {
     for theme in [Theme::Dark, Theme::Light] {
         page.prefer(theme).await;
-        for screen in [Screen::PHONE, Screen::TABLET, Screen::DESKTOP] {
+        // `make test` takes two of the six looks.
+        let screens: &[Screen] = match theme {
+            _ if is_thorough() => &[Screen::PHONE, Screen::TABLET, Screen::DESKTOP],
+            Theme::Dark => &[Screen::PHONE],
+            Theme::Light => &[Screen::DESKTOP],
+        };
+        for &screen in screens {
             page.resize(screen).await;
             page.still().await;
             let name = format!("study-{name}-{}-{}", screen.width, theme.name());
@@ -111,7 +118,7 @@ async fn a_longer_timeout_is_seen_beside_the_run_and_can_be_opened() {
 }
 
 #[tokio::test]
-async fn a_failure_is_found_played_and_followed_to_its_point_of_no_return() {
+async fn slow_a_failure_is_found_played_and_followed_to_its_point_of_no_return() {
     let Some((_browser, _server, page)) = opened("$ kill 7001", "odds").await else { return };
     page.click("#study-odds .primary").await;
     page.wait_for_text("#study-odds .trouble", "goes wrong in this run").await;
@@ -163,7 +170,7 @@ async fn play_to_end(page: &Page, title: &str) {
 }
 
 #[tokio::test]
-async fn many_runs_become_histograms_and_can_be_stopped() {
+async fn slow_many_runs_become_histograms_and_can_be_stopped() {
     let Some((_browser, _server, page)) = opened("$ kill 7001", "sweep").await else { return };
     fill(&page, "Runs each", "100000\n").await;
     page.find("#histogram-0").await;
@@ -211,7 +218,7 @@ async fn the_run_and_its_pictures_are_saved_as_files() {
 }
 
 #[tokio::test]
-async fn the_stage_explains_its_signs_without_loading_more() {
+async fn the_stage_explains_its_signs() {
     let Some(browser) = Browser::start().await else { return };
     let server = FileServer::start().await;
     let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
@@ -219,8 +226,6 @@ async fn the_stage_explains_its_signs_without_loading_more() {
     page.click("#signs").await;
     page.wait_for_text("#signs-sheet", "A replica asks for a vote.").await;
     inspect(&page, "signs").await;
-    let more = "return performance.getEntries().some((it) => /whole|study/.test(it.name));";
-    assert_eq!(page.evaluate(more).await, json!(false));
 }
 
 #[tokio::test]

@@ -207,7 +207,7 @@ fn slow_calls(one: &mut Connection) -> Vec<(Reply, Reply)> {
 }
 
 #[test]
-fn slow_calls_are_kept_as_by_the_real_server() {
+fn the_slowlog_is_kept_as_by_the_real_server() {
     let Some(server) = RealServer::start(Mode::Cluster) else { return };
     let host = Host::start(Config::default());
     let (mut real, mut ours) = (server.connect(), host.connect());

@@ -19,7 +19,7 @@ fn explore(more: &[&str]) -> Output {
 }
 
 #[test]
-fn each_trouble_is_found_in_few_faults_and_plays_again() {
+fn slow_each_trouble_is_found_in_few_faults_and_plays_again() {
     let folder = std::env::temp_dir().join(format!("hashslot-found-{}", std::process::id()));
     let out = folder.display().to_string();
     let whole = ["--runs", "1000", "--link", "https://example.org/lab/"];
@@ -106,7 +106,7 @@ fn replayed(find: &Value, name: &str) -> String {
 }
 
 #[test]
-fn each_broken_rule_breaks_an_invariant_that_holds_without_it() {
+fn slow_each_broken_rule_breaks_an_invariant_that_holds_without_it() {
     for (rule, _) in BrokenRule::ALL {
         let find = &finds(&["--break", rule, "--runs", "5000"])[0];
         assert!(find["faults"].as_u64().unwrap() <= FAULTS_MAX, "{find}");

@@ -31,8 +31,10 @@ pub enum Storage {
     Blocked,
 }
 
-const FLAGS: [&str; 12] = [
+const FLAGS: [&str; 13] = [
     "--headless=new",
+    // The browser ends when this pipe closes, also if the driver can kill only its start script.
+    "--remote-debugging-pipe",
     // Who scrolls by keys waits for as many frames as it takes.
     "--disable-smooth-scrolling",
     "--disable-gpu",
@@ -113,7 +115,9 @@ fn capabilities(programs: &Programs, storage: Storage) -> ChromeCapabilities {
         let settings = json!({ "profile.default_content_setting_values.cookies": 2 });
         wanted.add_experimental_option("prefs", settings).expect(said);
     }
-    wanted.set_binary(&programs.chromium.to_string_lossy()).expect(said);
+    // The shell has no preferences.
+    let shell = programs.headless_shell.as_ref().filter(|_| storage == Storage::Open);
+    wanted.set_binary(&shell.unwrap_or(&programs.chromium).to_string_lossy()).expect(said);
     wanted.set_browser_log_level(LoggingPrefsLogLevel::All).expect(said);
     wanted.set_logging_prefs("performance", LoggingPrefsLogLevel::All).expect(said);
     wanted

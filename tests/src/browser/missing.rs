@@ -8,6 +8,8 @@ use crate::report::skip;
 /// Where the two programs are.
 pub struct Programs {
     pub chromium: PathBuf,
+    /// Chromium without its own interface, which needs half of the processor time.
+    pub headless_shell: Option<PathBuf>,
     pub chromedriver: PathBuf,
 }
 
@@ -18,7 +20,8 @@ pub fn find_programs() -> Option<Programs> {
     let has_site = super::site().join("index.html").is_file();
     match (chromium, chromedriver) {
         (Some(chromium), Some(chromedriver)) if has_site => {
-            return Some(Programs { chromium, chromedriver });
+            let headless_shell = find("chromium-headless-shell");
+            return Some(Programs { chromium, headless_shell, chromedriver });
         }
         (None, _) => skip("chromium is not installed: .ci/setup test"),
         (_, None) => skip("chromedriver is not installed: .ci/setup test"),

@@ -26,6 +26,7 @@ mod large;
 mod missing;
 mod page;
 mod play;
+mod progress;
 mod recorder;
 mod scenes;
 mod served;

@@ -288,7 +288,7 @@ impl Layout {
 }
 
 /// Whether any two of many areas overlap.
-pub fn is_crowded(areas: &mut Vec<Area>) -> bool {
+pub fn is_crowded(areas: &mut [Area]) -> bool {
     areas.sort_by(|a, b| a.left.total_cmp(&b.left));
     areas.iter().enumerate().any(|(index, one)| {
         let near = areas[index + 1..].iter().take_while(|other| other.left < one.right);
