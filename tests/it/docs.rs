@@ -76,7 +76,7 @@ fn evidence_names_tests_and_transcripts_that_exist() {
         assert!(is_there(name), "tests/EVIDENCE.md names {name}, which is not there");
     }
     assert!(!is_there("scripts/nothing") && !is_there("transcripts/99-nothing"));
-    assert!(!is_there("tests/tests/nothing.rs"));
+    assert!(!is_there("tests/it/nothing.rs"));
 }
 
 /// The names of the rules on a page: the first cells of the tables whose head begins with `rule`.
