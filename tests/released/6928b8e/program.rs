@@ -1,4 +1,4 @@
-//! A program that uses the library of commit 6928b8e. It was compiled against that commit.
+//! A program that uses the library of commit 6928b8e.
 
 #![allow(deprecated)]
 

@@ -1,4 +1,4 @@
-//! A program that uses the library of commit cd5da01. It was compiled against that commit.
+//! A program that uses the library of commit cd5da01.
 
 #![allow(deprecated)]
 
