@@ -9,6 +9,10 @@ const SANDBOX =
   'files. Add allow-same-origin to the sandbox, or let the server send the header ' +
   '"Access-Control-Allow-Origin: *". Or open the lab in a tab of its own: ';
 
+// The error of worker.js and study.js when the server was updated after the page had loaded.
+const OTHER_BUILD = "the server has another version now";
+const UPDATED = "The lab on the server was updated. Reload the page to continue with the new version.";
+
 const RETRY_AFTER_MS = 30000;
 let isLeaving = false;
 
@@ -28,6 +32,7 @@ function cameAgain() {
 function reportCrash(error) {
   if (document.querySelector("#crash")) return;
   const report = document.querySelector("#crashed").content.cloneNode(true);
+  if (error.includes(OTHER_BUILD)) report.querySelector("p").textContent = UPDATED;
   report.querySelector("pre").textContent = error;
   report.querySelector("button").addEventListener("click", () => location.reload());
   // An open modal dialog would make the report inert.
