@@ -139,8 +139,8 @@ async fn files_of_two_builds_never_run_together() {
         page.wait_for_text("[role=alert]", "may have changed to another version").await;
     }
     let server = BuildServer::start(&build.clone().with("worker.js", other.file("worker.js")));
-    let page = opened(&browser, &server.url).await;
-    page.wait_for_text("#crash", "the server has another version now").await;
+    let page = opened(&browser, &server.url).await.expecting_crash();
+    page.wait_for_text("#crash p", "The lab on the server was updated").await;
 }
 
 #[tokio::test]

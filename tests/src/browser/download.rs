@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::json;
 
-use super::page::{LOOK_EVERY, PATIENCE, Page};
+use super::page::Page;
 use super::root;
 
 impl Page {
@@ -19,14 +19,8 @@ impl Page {
         let wish = json!({ "behavior": "allow", "downloadPath": folder });
         self.command("Browser.setDownloadBehavior", wish).await;
         self.click(button).await;
-        let deadline = tokio::time::Instant::now() + PATIENCE;
-        loop {
-            // Chromium takes the name with an empty file, and then moves the whole one there.
-            match fs::read(&path) {
-                Ok(bytes) if !bytes.is_empty() => return bytes,
-                _ => assert!(tokio::time::Instant::now() < deadline, "{button} saves no {file}"),
-            }
-            tokio::time::sleep(LOOK_EVERY).await;
-        }
+        // Chromium creates an empty file first, and then moves the complete one there.
+        let read = || fs::read(&path).ok().filter(|bytes| !bytes.is_empty());
+        self.poll(async || read().ok_or_else(|| format!("{button} saves no {file}"))).await
     }
 }

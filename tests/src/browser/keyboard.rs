@@ -65,19 +65,36 @@ impl Page {
         self.evaluate(&script).await == Value::Bool(true)
     }
 
-    /// Scrolls on by the keyboard until what has the focus is on the screen: new text is shown from
+    /// Waits until `condition` holds and the element exists, and then brings the focus to it and
+    /// into view. Usually the page has done both, and this takes one round trip.
+    pub(super) async fn reach_by_keys(&self, condition: &str, selector: &str) {
+        let script = format!(
+            "const wanted = document.querySelector({});
+            if (!wanted || !(() => {{ {condition} }})()) return null;
+            return wanted === document.activeElement ? (() => {{ {FOCUS} }})() : 'elsewhere';",
+            Value::from(selector)
+        );
+        let focus = self.wait_in_page(&script).await;
+        if focus == "elsewhere" {
+            self.tab_to(selector).await;
+        } else if !focus["trouble"].is_null() {
+            self.scroll_to_focus().await;
+        }
+    }
+
+    /// Scrolls by the keyboard until the focused element is on the screen: new text is shown from
     /// its beginning, and the control that it leads to may lie below.
     pub async fn scroll_to_focus(&self) {
+        let script = format!("return {AT_REST}.then(() => {{ {FOCUS} }});");
+        let mut focus = self.evaluate(&script).await;
         for _ in 0..PAGES_MAX {
-            self.evaluate(AT_REST).await;
-            let focus = self.evaluate(FOCUS).await;
             if ![OFF_SCREEN, COVERED].iter().any(|trouble| focus["trouble"] == *trouble) {
-                return seen(&focus);
+                break;
             }
             self.press(key::PAGE_DOWN).await;
+            focus = self.evaluate(&script).await;
         }
-        self.evaluate(AT_REST).await;
-        self.assert_focus_is_seen().await;
+        seen(&focus);
     }
 
     /// Why what has the focus is not seen; nothing if it is.
@@ -97,8 +114,8 @@ fn seen(focus: &Value) {
     assert!(focus["trouble"].is_null(), "the focus is not seen: {focus}");
 }
 
-/// Waits until the lesson scrolls no more.
-const AT_REST: &str = "return new Promise((done) => {
+/// A promise that resolves when the lesson has stopped scrolling.
+const AT_REST: &str = "new Promise((done) => {
     let [before, calm] = [-1, 0];
     const look = () => {
         const now = document.querySelector('main')?.scrollTop ?? 0;
@@ -107,7 +124,7 @@ const AT_REST: &str = "return new Promise((done) => {
         calm > 1 ? done(true) : requestAnimationFrame(look);
     };
     look();
-});";
+})";
 
 const OFF_SCREEN: &str = "it is not on the screen";
 /// Also what the edge of its own column cuts off.

@@ -33,6 +33,7 @@ mod served;
 mod servers;
 mod study;
 mod twin;
+mod wait;
 
 use std::path::PathBuf;
 

@@ -1,17 +1,12 @@
-//! A page in the browser: what a test can do on it, and what must be true of it at the end.
+//! A page in the browser: the actions of a test, and the checks at its end.
 
 use std::fs;
-use std::time::Duration;
 
 use serde_json::{Value, json};
 use thirtyfour::error::WebDriverErrorInner;
 use thirtyfour::prelude::*;
 
 use super::root;
-
-/// How long something may take to appear before a test fails. Machines under load are slow.
-pub(super) const PATIENCE: Duration = crate::wait::TIMEOUT;
-pub(super) const LOOK_EVERY: Duration = Duration::from_millis(25);
 
 /// A size in CSS pixels.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,6 +43,7 @@ impl Theme {
 pub struct Page {
     session: WebDriver,
     url: String,
+    pub(super) is_crash_expected: bool,
 }
 
 impl Page {
@@ -60,7 +56,7 @@ impl Page {
 
     /// An empty page, from which another one is still to be opened.
     pub(super) async fn blank(session: WebDriver, screen: Screen, theme: Theme) -> Page {
-        let page = Page { session, url: "about:blank".to_owned() };
+        let page = Page { session, url: "about:blank".to_owned(), is_crash_expected: false };
         page.resize(screen).await;
         page.prefer(theme).await;
         page.go("about:blank").await;
@@ -127,14 +123,11 @@ impl Page {
 
     /// The element that a CSS selector names, as soon as there is one.
     pub async fn find(&self, selector: &str) -> WebElement {
-        let query = self.session.query(By::Css(selector)).wait(PATIENCE, LOOK_EVERY);
-        match query.first().await {
-            Ok(element) => element,
-            Err(error) => {
-                let shown = self.evaluate("return document.body.innerText.slice(0, 500);").await;
-                panic!("{selector} is not on the page, which shows {shown}: {error}");
-            }
-        }
+        self.poll(async || match self.session.find(By::Css(selector)).await {
+            Ok(element) => Ok(element),
+            Err(error) => Err(format!("{selector} is not on the page: {error}")),
+        })
+        .await
     }
 
     pub async fn click(&self, selector: &str) {
@@ -153,41 +146,13 @@ impl Page {
         selector: &str,
         touch: impl AsyncFn(WebElement) -> WebDriverResult<()>,
     ) {
-        let deadline = tokio::time::Instant::now() + PATIENCE;
-        loop {
-            let Err(error) = touch(self.find(selector).await).await else { return };
-            let is_stale = matches!(*error, WebDriverErrorInner::StaleElementReference(..));
-            let late = tokio::time::Instant::now() > deadline;
-            assert!(is_stale && !late, "{selector} cannot be touched: {error}");
-        }
-    }
-
-    /// Waits until an element has this text in it.
-    pub async fn wait_for_text(&self, selector: &str, text: &str) {
-        let deadline = tokio::time::Instant::now() + PATIENCE;
-        loop {
-            let shown = self.find(selector).await.text().await.unwrap_or_default();
-            if shown.contains(text) {
-                return;
-            }
-            let late = tokio::time::Instant::now() > deadline;
-            assert!(!late, "{selector} should say {text:?}, and says {shown:?}");
-            tokio::time::sleep(LOOK_EVERY).await;
-        }
-    }
-
-    /// Waits until a script gives something: neither nothing nor `false`.
-    pub async fn wait_for_value(&self, script: &str) -> Value {
-        let deadline = tokio::time::Instant::now() + PATIENCE;
-        loop {
-            let value = self.evaluate(script).await;
-            if !value.is_null() && value != json!(false) {
-                return value;
-            }
-            let late = tokio::time::Instant::now() > deadline;
-            assert!(!late, "{script} should give something");
-            tokio::time::sleep(LOOK_EVERY).await;
-        }
+        self.poll(async || {
+            let Err(error) = touch(self.find(selector).await).await else { return Ok(()) };
+            let message = format!("{selector} cannot be touched: {error}");
+            assert!(matches!(*error, WebDriverErrorInner::StaleElementReference(..)), "{message}");
+            Err(message)
+        })
+        .await;
     }
 
     /// Presses a key, such as `.`, where the focus is.

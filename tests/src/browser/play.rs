@@ -16,7 +16,8 @@ use super::twin::{self, Twin};
 
 /// Plays a shipped lesson that was opened by its address.
 pub async fn play_lesson(page: &Page, lesson: &str, hand: Hand) {
-    let mut player = Player { page, hand, twin: Twin::of_lesson(lesson), questions: 0 };
+    let twin = Twin::of_lesson(lesson);
+    let mut player = Player { page, hand, twin, questions: 0, has_stepped: false };
     page.find("#engine[data-ready=true]").await;
     page.find("#primary").await;
     page.record().await;
@@ -38,6 +39,8 @@ struct Player<'a> {
     hand: Hand,
     twin: Twin,
     questions: usize,
+    /// Whether the last action ran a step, which the stage may still be playing.
+    has_stepped: bool,
 }
 
 impl Player<'_> {
@@ -46,29 +49,24 @@ impl Player<'_> {
             RunnerAsk::Perform { action, .. } => {
                 let block = self.twin.shown().lesson.block;
                 let done = self.twin.steps_done(block);
-                self.wait(&format!(
+                let is_next = format!(
                     "const block = document.querySelector('[data-block=\"{block}\"]');
                     const step = block?.querySelector('.step.next code');
                     return step?.textContent === {}
                         && block.querySelectorAll('.step.done').length === {done};",
                     json!(action.to_string())
-                ))
-                .await;
-                self.press(&format!("[data-block='{block}'] #primary")).await;
+                );
+                self.press_when(&is_next, &format!("[data-block='{block}'] #primary")).await;
                 self.twin.ask(Ask::Continue);
-                // Until the page has the answer, there is no newer present to which it could go.
-                self.wait(&format!(
-                    "return document.querySelectorAll('[data-block=\"{block}\"] .step.done')
-                        .length > {done};"
-                ))
-                .await;
-                self.to_present().await;
+                let steps = json!(format!("[data-block='{block}'] .step.done"));
+                self.skip_playback(&format!("document.querySelectorAll({steps}).length > {done}"))
+                    .await;
             }
             RunnerAsk::Predict { block } => {
                 let option = self.option_of(*block);
                 self.choose(*block, &[option]).await;
                 self.twin.ask(Ask::Choose { option });
-                self.to_present().await;
+                self.skip_playback("true").await;
             }
             RunnerAsk::Quiz { block } => {
                 let options = self.options_of(*block);
@@ -150,10 +148,9 @@ impl Player<'_> {
     }
 
     /// Marks options of a question, and commits to them.
-    async fn choose(&self, block: usize, options: &[usize]) {
+    async fn choose(&mut self, block: usize, options: &[usize]) {
         let page = self.page;
         let card = format!("[data-block='{block}'] form.card");
-        page.find(&format!("{card} #primary")).await;
         match self.hand {
             Hand::Mouse | Hand::Touch => {
                 for option in options {
@@ -171,8 +168,9 @@ impl Player<'_> {
     /// The first option has the focus: arrows move among circles, Tab among boxes.
     async fn choose_by_keys(&self, card: &str, options: &[usize]) {
         let page = self.page;
-        page.find(&format!("{card} #primary:focus")).await;
-        page.scroll_to_focus().await;
+        let first = format!("{card} #primary");
+        let is_focused = format!("return document.activeElement.matches({});", json!(first));
+        page.reach_by_keys(&is_focused, &first).await;
         let is_circle = page.evaluate("return document.activeElement.type === 'radio';").await;
         for option in options {
             let input = format!("{card} .option:nth-of-type({}) input", option + 1);
@@ -191,39 +189,38 @@ impl Player<'_> {
         page.press(key::ENTER).await;
     }
 
-    /// Presses a control, as this hand does.
-    async fn press(&self, selector: &str) {
+    /// Presses a control with this hand.
+    async fn press(&mut self, selector: &str) {
+        self.press_when("return true;", selector).await;
+    }
+
+    /// The same, once a script returns `true`.
+    async fn press_when(&mut self, condition: &str, selector: &str) {
         let page = self.page;
+        if self.hand == Hand::Keyboard {
+            page.reach_by_keys(condition, selector).await;
+            // "." shows the next event of the last step, so the recorder sees the stage move.
+            let forward = if std::mem::take(&mut self.has_stepped) { "." } else { "" };
+            return page.press(&format!("{forward}{}", key::ENTER)).await;
+        }
+        page.wait_in_page(condition).await;
         match self.hand {
-            Hand::Mouse => page.click(selector).await,
             Hand::Touch => page.tap(selector).await,
-            Hand::Keyboard => {
-                page.find(selector).await;
-                // The primary control has the focus already; the others are a few stops away.
-                if page.has_focus(selector).await {
-                    page.scroll_to_focus().await;
-                } else {
-                    page.tab_to(selector).await;
-                }
-                page.press(key::ENTER).await;
-            }
+            _ => page.click(selector).await,
         }
     }
 
-    /// Shows all that there is to be shown: nobody has to wait for the play.
-    async fn to_present(&self) {
-        match self.hand {
-            Hand::Mouse | Hand::Touch => {
-                let skip = "document.querySelector('#to-present')?.click();
-                    return !document.querySelector('#to-present');";
-                self.wait(skip).await;
-            }
-            // The lesson goes on whatever is shown; a step forward keeps the play company.
-            Hand::Keyboard => self.page.press(".").await,
+    /// Skips the playback of a step, once the expression `has_answer` is true. The keyboard player
+    /// does not skip: the lesson continues whatever the stage shows.
+    async fn skip_playback(&mut self, has_answer: &str) {
+        self.has_stepped = true;
+        if self.hand != Hand::Keyboard {
+            let skip = format!(
+                "if (!({has_answer})) return false;
+                document.querySelector('#to-present')?.click();
+                return !document.querySelector('#to-present');"
+            );
+            self.page.wait_in_page(&skip).await;
         }
-    }
-
-    async fn wait(&self, script: &str) {
-        self.page.wait_for_value(script).await;
     }
 }

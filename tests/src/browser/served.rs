@@ -8,10 +8,9 @@ use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
+use crate::wait::TIMEOUT;
 use crate::{binary, ports};
 
-/// How long a client waits for an answer that must come.
-const PATIENCE: Duration = Duration::from_secs(120);
 /// How long one waits for an answer that must not come.
 pub const GLANCE: Duration = Duration::from_millis(600);
 
@@ -107,7 +106,7 @@ pub struct Caller(BufReader<TcpStream>);
 impl Caller {
     /// Connects, as soon as somebody listens.
     pub fn to(port: u16) -> Caller {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             match TcpStream::connect(("127.0.0.1", port)) {
                 Ok(socket) => return Caller(BufReader::new(socket)),
@@ -120,7 +119,7 @@ impl Caller {
     /// Asks, and waits for the first line of the answer.
     pub fn ask(&mut self, line: &str) -> io::Result<String> {
         self.send(line)?;
-        self.hear(PATIENCE)
+        self.hear(TIMEOUT)
     }
 
     pub fn send(&mut self, line: &str) -> io::Result<()> {
