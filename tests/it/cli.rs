@@ -10,6 +10,7 @@ use std::process::{Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
 use hashslot_tests::binary;
+use hashslot_tests::wait::TIMEOUT;
 use serde_json::Value;
 
 /// A folder that is empty, for one test.
@@ -294,7 +295,7 @@ fn refused(folder: &Path, line: &str) -> String {
         .spawn()
         .unwrap();
     let begun = Instant::now();
-    while process.try_wait().unwrap().is_none() && begun.elapsed() < Duration::from_secs(30) {
+    while process.try_wait().unwrap().is_none() && begun.elapsed() < TIMEOUT {
         std::thread::sleep(Duration::from_millis(10));
     }
     // It has ended already, if all is well.

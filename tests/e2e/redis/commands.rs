@@ -4,8 +4,6 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::process::Command;
-use std::thread;
-use std::time::{Duration, Instant};
 
 use hashslot_core::data::Reply;
 use hashslot_core::node::{Config, specs};
@@ -13,8 +11,9 @@ use hashslot_tests::commands::ABSENT;
 use hashslot_tests::real::compare::assert_same_replies;
 use hashslot_tests::real::host::Host;
 use hashslot_tests::real::{Connection, Mode, RealServer};
+use hashslot_tests::wait::eventually;
 
-use super::call;
+use super::{call, wait_until_up};
 
 /// A description of a command whose sets are in order, without its subcommands.
 fn in_order(entry: Reply) -> Reply {
@@ -238,18 +237,6 @@ fn the_slowlog_is_kept_as_by_the_real_server() {
     assert_eq!(slow_calls(&mut ours), slow_calls(&mut real));
 }
 
-fn wait_until_up(real: &mut Connection) {
-    let begun = Instant::now();
-    let is_up = |reply: Reply| match reply {
-        Reply::Bulk(text) => text.starts_with(b"cluster_state:ok"),
-        _ => false,
-    };
-    while !is_up(real.call(&call("CLUSTER INFO")).reply) {
-        assert!(begun.elapsed() < Duration::from_secs(20), "the node never serves its slots");
-        thread::sleep(Duration::from_millis(20));
-    }
-}
-
 /// Calls of a client that is not let in, and how it gets in.
 #[rustfmt::skip]
 const WITHOUT_PASSWORD: &[&str] = &[
@@ -333,11 +320,8 @@ fn a_real_server_follows_a_simulated_node() {
     let follow = format!("REPLICAOF 127.0.0.1 {}", host.port());
     assert_eq!(real.call(&call(&follow)).reply, Reply::ok());
     let wait_for = |real: &mut Connection, key: &str| {
-        let begun = Instant::now();
-        while real.call(&call(&format!("EXISTS {key}"))).reply != Reply::Integer(1) {
-            assert!(begun.elapsed() < Duration::from_secs(20), "{key} does not arrive");
-            thread::sleep(Duration::from_millis(20));
-        }
+        let exists = call(&format!("EXISTS {key}"));
+        eventually(key, || (real.call(&exists).reply == Reply::Integer(1)).then_some(()));
     };
     wait_for(&mut real, "a");
     assert_same_keys(&mut ours, &mut real, &keys);

@@ -6,7 +6,6 @@
 
 use std::io::{ErrorKind, Read, Write};
 use std::net::{Ipv4Addr, TcpStream};
-use std::thread;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -16,9 +15,9 @@ use hashslot_core::node::{
 };
 use hashslot_core::words::{Addr, ConnId, Span, Time, split_args};
 use hashslot_tests::real::{Mode, RealServer};
+use hashslot_tests::wait::{TIMEOUT, eventually};
 
-/// How long a reply of the real node may take, and how long it may say more than is expected.
-const PATIENCE: Duration = Duration::from_secs(10);
+/// How long to listen for unexpected bytes. Later ones fail the comparison of the next call.
 const SURPLUS: Duration = Duration::from_millis(10);
 
 /// The clients `2` and `b` speak RESP2, `3` and `c` RESP3.
@@ -186,7 +185,7 @@ fn conn_of(client: usize) -> ConnId {
 fn read(stream: &mut TcpStream, expected: usize) -> Vec<u8> {
     let (begun, mut told, mut chunk) = (Instant::now(), Vec::new(), [0; 4096]);
     loop {
-        let wait = if told.len() < expected { PATIENCE } else { SURPLUS };
+        let wait = if told.len() < expected { TIMEOUT } else { SURPLUS };
         stream.set_read_timeout(Some(wait)).unwrap();
         match stream.read(&mut chunk) {
             Ok(0) => return told,
@@ -196,7 +195,7 @@ fn read(stream: &mut TcpStream, expected: usize) -> Vec<u8> {
             }
             Err(error) => panic!("{error}"),
         }
-        assert!(begun.elapsed() < PATIENCE * 2, "a client is told without end");
+        assert!(begun.elapsed() < TIMEOUT, "a client is told without end");
     }
 }
 
@@ -212,11 +211,8 @@ fn prepare(simulated: &mut Simulated, real: &mut TcpStream) {
         String::from_utf8_lossy(&real).into_owned()
     };
     both("CLUSTER ADDSLOTSRANGE 0 16383");
-    let begun = Instant::now();
-    while !both("CLUSTER INFO").contains("cluster_state:ok") {
-        assert!(begun.elapsed() < PATIENCE, "the real node never serves its slots");
-        thread::sleep(Duration::from_millis(100));
-    }
+    let is_up = |info: String| info.contains("cluster_state:ok").then_some(());
+    eventually("the real node serves its slots", || is_up(both("CLUSTER INFO")));
 }
 
 #[test]

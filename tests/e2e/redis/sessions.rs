@@ -1,14 +1,12 @@
 //! One client of the simulated server beside one of the real one: the same calls on one connection
 //! each, and every byte of the replies compared, in both protocols.
 
-use std::time::{Duration, SystemTime};
-
 use hashslot_core::data::{Protocol, Reply};
 use hashslot_core::node::Config;
 use hashslot_tests::real::host::Host;
-use hashslot_tests::real::{Connection, Mode, RealServer};
+use hashslot_tests::real::{Mode, RealServer};
 
-use super::call;
+use super::{call, wait_until_up};
 
 /// Calls of one client about itself, its transactions and what it waits for, on a node with all
 /// slots.
@@ -50,24 +48,11 @@ const OF_A_CLIENT: &[&str] = &[
     "MONITOR x",
 ];
 
-/// Waits until the real node serves its slots.
-fn wait_until_up(real: &mut Connection) {
-    assert_eq!(real.call(&call("CLUSTER ADDSLOTSRANGE 0 16383")).reply, Reply::ok());
-    let is_up = |reply: Reply| match reply {
-        Reply::Bulk(text) => text.starts_with(b"cluster_state:ok"),
-        _ => false,
-    };
-    let patience = SystemTime::now() + Duration::from_secs(20);
-    while !is_up(real.call(&call("CLUSTER INFO")).reply) {
-        assert!(SystemTime::now() < patience, "the node never serves its slots");
-        std::thread::sleep(Duration::from_millis(100));
-    }
-}
-
 #[test]
 fn a_client_is_served_as_by_the_real_server() {
     let Some(server) = RealServer::start(Mode::Cluster) else { return };
     let mut real = server.connect();
+    assert_eq!(real.call(&call("CLUSTER ADDSLOTSRANGE 0 16383")).reply, Reply::ok());
     wait_until_up(&mut real);
     for protocol in [Protocol::Resp2, Protocol::Resp3] {
         let host = Host::start(Config::default());

@@ -1,5 +1,5 @@
-//! What was released keeps working. `tests/released/README.md` describes the stored files, and how
-//! `STORE_RELEASE=<commit>` writes them for a new release.
+//! Compatibility with released commits. `tests/released/README.md` describes the stored files, and
+//! how `STORE_RELEASE=<commit>` writes them for a new release.
 
 mod names;
 #[cfg(unix)]
