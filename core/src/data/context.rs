@@ -110,7 +110,7 @@ impl Context {
         Context { dialect, ..self }
     }
 
-    /// What the server's version does otherwise.
+    /// The version-specific behaviour of the server.
     pub(super) fn dialect(&self) -> &'static Dialect {
         self.dialect
     }

@@ -439,7 +439,7 @@ impl Fact {
             || self.alert().is_some_and(|alert| alert.signal.is_logged_only())
     }
 
-    /// What a Sentinel has noticed.
+    /// The Sentinel event, if this fact is one.
     #[inline(always)]
     pub fn alert(&self) -> Option<&Alert> {
         if let Fact::Alert(alert) = self { Some(alert) } else { None }

@@ -120,7 +120,6 @@ pub fn correction(rows: &[Beliefs], by: u16, port: u16) -> Option<String> {
     let find = |by: u16| rows.iter().find(|row| row.by == by);
     let belief = of(find(by)?, port).filter(|belief| belief.is_outdated && by != port)?;
     let own = of(find(port)?, port)?;
-    debug_assert!(belief.port == own.port);
     Some(format!("That is outdated: {port} itself is {}.", held(own)))
 }
 
