@@ -118,7 +118,7 @@ pub fn words(rows: &[Beliefs], by: u16, port: u16) -> String {
 /// Where a belief is wrong: what the node itself holds.
 pub fn correction(rows: &[Beliefs], by: u16, port: u16) -> Option<String> {
     let find = |by: u16| rows.iter().find(|row| row.by == by);
-    let belief = of(find(by)?, port).filter(|belief| belief.is_outdated && by != port)?;
+    of(find(by)?, port).filter(|belief| belief.is_outdated && by != port)?;
     let own = of(find(port)?, port)?;
     Some(format!("That is outdated: {port} itself is {}.", held(own)))
 }
