@@ -234,7 +234,8 @@ impl<'a> Sides<'a> {
 
     /// Whether a node was killed between the last two steps that let time pass, or just before.
     fn is_after_kill(&self, index: usize) -> bool {
-        let from = self.beside(index).first().map_or(0, |at| (*at).min(index));
+        // The first step that lets time pass reads the logs of all steps before it.
+        let from = self.beside(index).first().copied().filter(|&at| at < index).unwrap_or(0);
         let steps = &self.real.steps[from.saturating_sub(KILLS_BEFORE)..=index];
         steps.iter().any(|taken| matches!(taken.action, Line::Step(Step::Kill(_))))
     }
@@ -373,4 +374,31 @@ fn counted(answers: impl Iterator<Item = String>) -> Vec<String> {
         false => format!("{answer} (with {count} of {all} seeds)"),
     });
     shown.collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::recording::Came;
+    use super::*;
+
+    /// Whether the logs of the last step count as following a kill.
+    fn ends_after_kill(lines: &[&str]) -> bool {
+        let step = |line: &&str| {
+            let came = Came { took: Span::from_secs(1), ..Came::default() };
+            Taken { line: 1, action: Line::parse(line).unwrap(), came }
+        };
+        let real = Recording { steps: lines.iter().map(step).collect(), findings: Vec::new() };
+        let profile = &Profile::REDIS_7_0;
+        let sides = Sides { real: &real, simulated: &[], profile, leaves_out: &[] };
+        sides.is_after_kill(lines.len() - 1)
+    }
+
+    #[test]
+    fn a_kill_counts_until_the_logs_have_been_read() {
+        let (kill, ping, run) = ("$ kill 7000", "7001> PING", "$ run 1s");
+        assert!(ends_after_kill(&[kill, ping, ping, ping, run]));
+        assert!(ends_after_kill(&[run, kill, ping, ping, ping, run]));
+        assert!(!ends_after_kill(&[kill, ping, ping, ping, run, run]));
+        assert!(!ends_after_kill(&[ping, run]));
+    }
 }
