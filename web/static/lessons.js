@@ -1,11 +1,15 @@
-// The list of lessons: how far each one is, and the search. The lab keeps the progress in this
-// browser (memory.rs); without it, the list stays as it came. The files are of one build:
-// BUILD_OF_THE_SITE.
-const STATES = { done: "done \u2713", begun: "started" };
-const items = [...document.querySelectorAll(".lessons > li")];
+// The course page: progress, search and pictures. The lab stores the progress in this browser
+// (memory.rs); without storage, the page stays as it came. Build: BUILD_OF_THE_SITE.
+const STATES = { done: "\u2713 done", begun: "started" };
+const FRAME_MS = 1600;
+const isBuiltIn = document.body.dataset.course === "built-in";
+// In course order, which is also the numbering of the search index.
+const items = [...document.querySelectorAll(".course-lessons > li")];
 const find = document.querySelector("#find");
+const start = document.querySelector("#start");
+const firstAddress = start.href;
 
-function kept(key) {
+function stored(key) {
   try {
     return localStorage.getItem(key) ?? "";
   } catch {
@@ -13,37 +17,146 @@ function kept(key) {
   }
 }
 
-// Also after a way back from the lab, where the browser shows the page as it was left.
+const itemOf = (key) => items.find((item) => item.dataset.key === key);
+
+// The lessons that were opened from a file or a link and are not in this course: key and title.
+function otherLessons() {
+  const lines = stored("hashslot own").matchAll(/^(\S+) (.*)$/gm);
+  return [...lines].map(([, key, title]) => ({ key, title })).filter(({ key }) => !itemOf(key));
+}
+
+const isVariant = (lesson, item) => JSON.parse(item.dataset.titles).includes(lesson.title);
+
+// "done", "begun" or undefined: the best state of the lesson and its variants.
+function stateOf(item, others) {
+  const variants = others.filter((lesson) => isVariant(lesson, item));
+  const keys = [item.dataset.key, ...variants.map(({ key }) => key)];
+  const states = keys.map((key) => stored(`hashslot lesson ${key}`).split(" ", 1)[0]);
+  return Object.keys(STATES).find((state) => states.includes(state));
+}
+
+// The title and address of the lesson that was open last. A teacher's course ignores lessons that
+// are not its own, because sites of one origin share their storage.
+function lastLesson(others) {
+  const key = stored("hashslot last");
+  const link = itemOf(key)?.querySelector(".course-title a");
+  const href = "index.html#page";
+  if (link) return { title: link.textContent, href: isBuiltIn ? href : link.href };
+  const other = others.find((lesson) => lesson.key === key);
+  const belongs = other && (isBuiltIn || items.some((item) => isVariant(other, item)));
+  return belongs ? { title: other.title, href } : undefined;
+}
+
 function showProgress() {
-  const theme = kept("hashslot theme");
+  const theme = stored("hashslot theme");
   if (theme) document.documentElement.dataset.theme = theme;
-  const nodes = [...document.querySelectorAll(".map a")];
-  let done = 0;
-  for (const item of items) {
-    const [state] = kept(`hashslot lesson ${item.dataset.key}`).split(" ");
-    if (!(state in STATES)) continue;
-    if (state === "done") done += 1;
-    item.querySelector(".state").textContent = STATES[state];
-    const node = nodes.find((node) => node.dataset.key === item.dataset.key);
-    node.dataset.state = state === "done" ? "done" : "started";
+  else delete document.documentElement.dataset.theme;
+
+  const others = otherLessons();
+  const states = items.map((item) => stateOf(item, others));
+  for (const row of document.querySelectorAll("li[data-key]")) {
+    const state = states[items.indexOf(itemOf(row.dataset.key))];
+    row.dataset.state = state ?? "";
+    row.querySelector(".course-state").textContent = STATES[state] ?? "";
   }
-  const progress = `You have finished ${done} of ${items.length} lessons.`;
-  document.querySelector("#progress").textContent = progress;
+  const done = states.filter((state) => state === "done").length;
+  const all = counted(items.length);
+  document.querySelector("#progress").textContent = states.some(Boolean)
+    ? `${done} of ${all} done`
+    : all;
+
+  const last = lastLesson(others);
+  start.textContent = last ? `Continue: ${last.title}` : "Start";
+  start.href = last?.href ?? firstAddress;
 }
 
-// A lesson is found if it has all the words, in any order.
+const counted = (count) => (count === 1 ? "1 lesson" : `${count || "no"} lessons`);
+
+// Written by cli/src/course/search.rs.
+const index = JSON.parse(document.querySelector("#index").textContent);
+
+// The positions of the lessons whose text has a form of this word, or a word that begins with it.
+function lookUp(word) {
+  const { suffixes, stemMin, stems } = index;
+  const suffix = suffixes.find((it) => word.endsWith(it) && word.length - it.length >= stemMin);
+  const wanted = suffix ? word.slice(0, -suffix.length) : word;
+  const matches = (stem) =>
+    stem.startsWith(wanted) ||
+    (word.startsWith(stem) && suffixes.some((it) => (stem + it).startsWith(word)));
+  return new Set(Object.keys(stems).filter(matches).flatMap((stem) => stems[stem]));
+}
+
+// A lesson is found if it has all the words, in any order. The index has no numbers and no long
+// words, so the visible text is searched, too.
 function search() {
-  const words = find.value.toLowerCase().split(/\s+/).filter(Boolean);
-  let found = 0;
-  for (const item of items) {
-    const text = item.textContent.toLowerCase();
-    item.hidden = !words.every((word) => text.includes(word));
-    if (!item.hidden) found += 1;
+  const words = find.value.toLowerCase().match(/[\p{Alphabetic}\p{N}]+/gu) ?? [];
+  const hits = words.map(lookUp);
+  items.forEach((item, position) => {
+    const parts = [...item.querySelectorAll(".course-number, .course-title, .course-about")];
+    const text = parts.map((part) => part.textContent).join(" ").toLowerCase();
+    item.hidden = !words.every((word, at) => hits[at].has(position) || text.includes(word));
+  });
+  for (const chapter of document.querySelectorAll(".course-chapter")) {
+    chapter.hidden = !chapter.querySelector(".course-lessons > li:not([hidden])");
   }
-  const count = found === 1 ? "1 lesson" : `${found || "no"} lessons`;
-  document.querySelector("#found").textContent = words.length ? count : "";
+  const found = items.filter((item) => !item.hidden).length;
+  document.querySelector("#found").textContent = words.length ? counted(found) : "";
 }
 
+// The HTML parser also accepts an <svg> without a namespace, as `outerHTML` writes it.
+const parseSvg = (text) => new DOMParser().parseFromString(text, "text/html").querySelector("svg");
+
+// Cycles through the frames, unless the user paused them or prefers reduced motion.
+function playHero(frames) {
+  const pictures = frames.map(({ svg }) => parseSvg(svg));
+  const pause = document.querySelector("#pause");
+  const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
+  let current = 0;
+  let isPaused = false;
+  let timer;
+  const show = (frame) => {
+    current = frame % frames.length;
+    document.querySelector(".course-live .course-picture").replaceChildren(pictures[current]);
+    document.querySelector("#caption").textContent = frames[current].caption;
+  };
+  const schedule = () => {
+    clearInterval(timer);
+    pause.hidden = reducedMotion.matches || frames.length < 2;
+    pause.textContent = isPaused ? "Play" : "Pause";
+    if (!pause.hidden && !isPaused) timer = setInterval(() => show(current + 1), FRAME_MS);
+  };
+  pause.addEventListener("click", () => {
+    isPaused = !isPaused;
+    schedule();
+  });
+  reducedMotion.addEventListener("change", schedule);
+  show(0);
+  schedule();
+}
+
+// A frame that gets no picture gives up its reserved space.
+async function showPictures() {
+  const { hero = [], chapters = [] } = await fetch("stages.json?BUILD_OF_THE_SITE")
+    .then((answer) => answer.json())
+    .catch(() => ({}));
+  document.querySelectorAll(".course-chapter .course-picture").forEach((frame, at) => {
+    if (chapters[at]) frame.append(parseSvg(chapters[at]));
+    else frame.remove();
+  });
+  if (hero.length) playHero(hero);
+  else document.querySelector(".course-live").remove();
+}
+
+// Back from the lab restores this page from the back/forward cache, with outdated progress.
 addEventListener("pageshow", showProgress);
 find.addEventListener("input", search);
+showProgress();
 search();
+if (isBuiltIn) showPictures();
+
+// Caches the site for offline use. Where the browser allows no service worker, see page.js.
+try {
+  navigator.serviceWorker?.register("sw.js").catch(() => {});
+} catch (error) {
+  console.info("Nothing is kept for when there is no network.", error.message);
+}

@@ -6,7 +6,7 @@
 use hashslot_core::words::Digest;
 use serde_json::json;
 
-use super::{Course, Text, address};
+use super::{Course, Text, address, outline};
 use crate::site;
 
 /// Where the texts lie, beside the page.
@@ -41,13 +41,14 @@ pub fn with_course(course: &Course, texts: &[Text]) -> Vec<File> {
             "lessons.html" => *bytes = course.page(&build).into_bytes(),
             "worlds.json" => {
                 let first = format!("file={}", address(&texts[0].file));
-                *bytes = json!({ "served": false, "first": first }).to_string().into_bytes();
+                let offer = json!({ "served": false, "first": first, "course": outline(texts) });
+                *bytes = offer.to_string().into_bytes();
             }
-            // Where there is no network, the texts are needed, too.
+            // Where there is no network, the texts and their outline are needed, too.
             "sw.js" => {
                 let lead = "const LESSONS = \"";
                 let text = String::from_utf8_lossy(bytes);
-                let more = format!("{lead}{} ", paths.join(" "));
+                let more = format!("{lead}worlds.json {} ", paths.join(" "));
                 *bytes = text.replacen(lead, &more, 1).into_bytes();
             }
             _ => {}

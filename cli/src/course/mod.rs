@@ -1,19 +1,22 @@
 //! A course: lessons in their order, and what each of them needs first.
 //!
 //! It is the one that comes with the program, or the lessons of a folder. `texts` reads that
-//! folder; `page` writes the list of lessons, with a `map`; `bundle` has the files of a site with
-//! them; `publish` is the command `hashslot site`, and `scorm` its package for learning platforms.
+//! folder; `page` writes the course page, with the index of `search`; `bundle` has the files of a
+//! site; `publish` is the command `hashslot site`, and `scorm` its package for learning platforms.
 
 mod bundle;
-mod map;
 mod page;
 mod publish;
 mod scorm;
+mod search;
 mod texts;
 
-use hashslot_core::lab::{SHELF, own_key};
-use hashslot_core::lesson::FrontMatter;
+use std::collections::BTreeSet;
+
+use hashslot_core::lab::{FIRST_LESSON, Shelf, course_order, own_key};
+use hashslot_core::lesson::{FrontMatter, Lesson};
 use hashslot_core::words::nearest;
+use serde_json::{Value, json};
 
 pub use publish::{SiteArgs, run};
 pub use texts::{Folder, Text, address};
@@ -23,6 +26,8 @@ pub use texts::{Folder, Text, address};
 pub struct Course {
     title: String,
     entries: Vec<Entry>,
+    /// Only the built-in course has chapters, pictures and a path of one hour.
+    is_built_in: bool,
 }
 
 /// A lesson in the list.
@@ -37,8 +42,13 @@ struct Entry {
     title: String,
     about: String,
     minutes: u32,
-    /// Its headings, for the search.
-    topics: Vec<String>,
+    /// The number in the list; the built-in first lesson has none.
+    number: Option<usize>,
+    /// Its title in each variant. A student's variant has a key of its own, so the page recognizes
+    /// it by title.
+    variant_titles: BTreeSet<String>,
+    /// The terms of its text, for the search index.
+    stems: BTreeSet<String>,
     /// The lessons that come first, by their places in the course.
     needs: Vec<usize>,
     /// How many lessons one behind the other it needs.
@@ -48,42 +58,84 @@ struct Entry {
 impl Course {
     /// The lessons that come with the program.
     pub fn of_shelf() -> Course {
-        let entries = SHELF.iter().map(|shelved| {
-            let address = format!("lesson={}", shelved.id);
-            read(shelved.file, shelved.source, address, shelved.id.to_owned())
+        let entries = course_order().map(|id| {
+            let shelved = Shelf::find(id).expect("a test finds every lesson of the chapters");
+            let number = (id != FIRST_LESSON).then_some(usize::from(shelved.number()));
+            read(shelved.file, shelved.source, format!("lesson={id}"), id.to_owned(), number)
         });
-        arrange("Learn Redis Cluster".to_owned(), entries.collect())
-            .expect("a test reads the course of the program")
+        let entries = arrange(entries.collect()).expect("a test reads the course of the program");
+        Course { title: "Learn Redis Cluster".to_owned(), entries, is_built_in: true }
     }
 
     /// The lessons of a folder. A lesson that cannot be read stands there by the name of its file.
     /// The error says which lesson needs one that is not there.
     pub fn of_folder(title: String, texts: &[Text]) -> Result<Course, String> {
-        let entries = texts.iter().map(|text| {
-            let address = format!("file={}", address(&text.file));
-            read(&text.file, &text.source, address, own_key(&text.source))
-        });
-        arrange(title, entries.collect())
+        Ok(Course { title, entries: arrange(read_folder(texts))?, is_built_in: false })
     }
 }
 
+/// The field `course` of `worlds.json`: the lessons of a folder, in order, for the lab's menu.
+pub(crate) fn outline(texts: &[Text]) -> Value {
+    let lessons = read_folder(texts).into_iter().map(|(entry, _)| {
+        let Entry { key, address, title, about, minutes, .. } = entry;
+        json!({
+            "key": key, "address": address, "title": title, "about": about, "minutes": minutes,
+        })
+    });
+    lessons.collect()
+}
+
+/// Lessons keep the numbers of their files if all have one, and are counted from 1 otherwise.
+fn read_folder(texts: &[Text]) -> Vec<(Entry, Vec<String>)> {
+    let numbers: Option<Vec<usize>> = texts.iter().map(|text| number_of(&text.file)).collect();
+    let numbers = numbers.unwrap_or_else(|| (1..=texts.len()).collect());
+    let entries = texts.iter().zip(numbers).map(|(text, number)| {
+        let address = format!("file={}", address(&text.file));
+        read(&text.file, &text.source, address, own_key(&text.source), Some(number))
+    });
+    entries.collect()
+}
+
 /// A lesson of the list, and the names of those that it needs.
-fn read(file: &str, source: &str, address: String, key: String) -> (Entry, Vec<String>) {
+fn read(
+    file: &str,
+    source: &str,
+    address: String,
+    key: String,
+    number: Option<usize>,
+) -> (Entry, Vec<String>) {
     let front = FrontMatter::parse(source);
     let of_front =
         |pick: fn(&FrontMatter) -> &str, other: &str| front.as_ref().map_or(other, pick).to_owned();
-    let entry = Entry {
+    let mut entry = Entry {
         name: name_of(file).to_owned(),
         address,
         key,
         title: of_front(|front| &front.title, file),
         about: of_front(|front| &front.about, "This lesson has a mistake. Open it to see where."),
         minutes: front.as_ref().map_or(0, |front| front.minutes),
-        topics: topics(source),
+        number,
+        variant_titles: BTreeSet::new(),
+        stems: search::stems(source),
         needs: Vec::new(),
         depth: 0,
     };
+    if front.as_ref().is_some_and(|front| !front.variants.is_empty()) {
+        entry.variant_titles = variant_titles(file, source);
+    }
+    entry.variant_titles.insert(entry.title.clone());
     (entry, front.map(|front| front.needs).unwrap_or_default())
+}
+
+fn variant_titles(file: &str, source: &str) -> BTreeSet<String> {
+    let Ok(lesson) = Lesson::parse(file, source) else { return BTreeSet::new() };
+    let variants = (0..lesson.variant_count()).map(|row| lesson.variant(row));
+    variants.filter_map(|text| Some(FrontMatter::parse(&text)?.title)).collect()
+}
+
+/// 3, for `03-redirects.md`.
+fn number_of(file: &str) -> Option<usize> {
+    file.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok()
 }
 
 /// `redirects`, for `03-redirects.md` and for `redirects`.
@@ -94,21 +146,8 @@ fn name_of(file: &str) -> &str {
     if name.is_empty() { stem } else { name }
 }
 
-/// The headings below the title.
-fn topics(source: &str) -> Vec<String> {
-    let mut is_live = false;
-    let mut topics = Vec::new();
-    for line in source.lines() {
-        is_live ^= line.starts_with("```");
-        if let Some(heading) = line.strip_prefix("## ").filter(|_| !is_live) {
-            topics.push(heading.replace(['`', '*'], "").trim().to_owned());
-        }
-    }
-    topics
-}
-
 /// Finds the lessons that others need, and how deep each one lies.
-fn arrange(title: String, read: Vec<(Entry, Vec<String>)>) -> Result<Course, String> {
+fn arrange(read: Vec<(Entry, Vec<String>)>) -> Result<Vec<Entry>, String> {
     let names: Vec<String> = read.iter().map(|(entry, _)| entry.name.clone()).collect();
     let mut entries = Vec::new();
     for (mut entry, needs) in read {
@@ -124,7 +163,7 @@ fn arrange(title: String, read: Vec<(Entry, Vec<String>)>) -> Result<Course, Str
         let depths: Vec<usize> = entries.iter().map(|entry| depth(entry, &entries)).collect();
         let is_settled = entries.iter().zip(&depths).all(|(entry, depth)| entry.depth == *depth);
         if is_settled {
-            return Ok(Course { title, entries });
+            return Ok(entries);
         }
         entries.iter_mut().zip(depths).for_each(|(entry, depth)| entry.depth = depth);
     }
@@ -164,7 +203,35 @@ mod tests {
         let depths: Vec<usize> = course.entries.iter().map(|entry| entry.depth).collect();
         assert_eq!(depths, [0, 1, 2]);
         assert_eq!(course.entries[2].needs, [0, 1]);
-        assert_eq!(course.entries[0].topics, ["One x"]);
+    }
+
+    #[test]
+    fn lessons_keep_their_file_numbers_if_all_have_one() {
+        let numbers = |files: [&str; 2]| {
+            let entries = read_folder(&files.map(|file| text(file, "")));
+            entries.iter().filter_map(|(entry, _)| entry.number).collect::<Vec<_>>()
+        };
+        assert_eq!(numbers(["00-a.md", "07-b.md"]), [0, 7]);
+        assert_eq!(numbers(["07-a.md", "b.md"]), [1, 2]);
+    }
+
+    #[test]
+    fn the_outline_lists_a_lesson_whose_needs_are_not_met() {
+        let texts = [text("1-a b.md", "missing")];
+        let key = own_key(&texts[0].source);
+        let lesson = json!({
+            "key": key, "address": "file=1-a_20b", "title": "T", "about": "A", "minutes": 5,
+        });
+        assert_eq!(outline(&texts), json!([lesson]));
+    }
+
+    #[test]
+    fn the_titles_of_all_variants_are_known() {
+        let source = "---\nformat: 1\nredis: \"7.0\"\ntitle: Find foo\nabout: A\nminutes: 5\n\
+            misconception: M\nvariants: |\n  foo\n  bar\ncluster: { masters: 3 }\n---\n\
+            # Find foo\n\n```lab\n> GET foo\n```\n";
+        let entries = read_folder(&[Text { file: "a.md".to_owned(), source: source.to_owned() }]);
+        assert_eq!(Vec::from_iter(&entries[0].0.variant_titles), ["Find bar", "Find foo"]);
     }
 
     #[test]

@@ -1,84 +1,159 @@
-//! The page that lists the lessons of a course: `lessons.html`, beside the lab.
+//! The course page, `lessons.html`: the front door of a site.
 //!
-//! It is plain HTML, so it is there at once and works without scripts. `web/static/lessons.js` adds
-//! how far each lesson is, and the search. The list of the program's own course lies in
+//! It is static HTML, so it renders at once and works without scripts. `web/static/lessons.js` adds
+//! progress, search and pictures. The page of the built-in course is the golden file
 //! `web/static/lessons.html`; a test writes it.
 
-use std::fmt::Write;
+use hashslot_core::lab::{CHAPTERS, Chapter, ONE_HOUR};
+use serde_json::json;
 
-use super::map;
-use super::{Course, Entry};
+use super::{Course, Entry, search};
 use crate::serve::POLICY;
+
+const SUMMARY: &str = "A simulated Redis Cluster runs in your browser: you send commands, stop \
+    servers, and see what happens.";
+
+/// The frame that the script fills from `stages.json`.
+const HERO_FIGURE: &str = r#"<div class="course-live">
+<div class="course-picture" aria-hidden="true" inert></div>
+<div class="course-caption"><p id="caption"></p>
+<button id="pause" type="button" hidden>Pause</button></div>
+</div>
+"#;
 
 impl Course {
     /// The whole page, for the files of this build.
     pub fn page(&self, build: &str) -> String {
         let title = escaped(&self.title);
-        let mut list = String::new();
-        self.entries.iter().for_each(|entry| self.item(entry, &mut list));
+        let start = self.entries.first().map_or("index.html#page".to_owned(), href);
+        let count = self.entries.len();
+        let index = search::index(&self.entries);
+        let (figure, path, lessons) = match self.is_built_in {
+            true => (HERO_FIGURE, self.one_hour(), self.chapters()),
+            false => ("", String::new(), self.list(0..count, "h3")),
+        };
+        let kind = if self.is_built_in { "built-in" } else { "folder" };
         format!(
-            "<!doctype html>\n\
-             <html lang=\"en\" data-build=\"{build}\">\n\
-             <head>\n\
-             <meta charset=\"utf-8\">\n\
-             <meta http-equiv=\"Content-Security-Policy\" content=\"{POLICY}\">\n\
-             <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
-             <meta name=\"color-scheme\" content=\"light dark\">\n\
-             <title>{title}</title>\n\
-             <link rel=\"icon\" href=\"favicon.svg?{build}\" type=\"image/svg+xml\">\n\
-             <link rel=\"stylesheet\" href=\"lab.css?{build}\">\n\
-             <script type=\"module\" src=\"lessons.js?{build}\"></script>\n\
-             </head>\n\
-             <body class=\"course\">\n\
-             <header>\n\
-             <h1>{title}</h1>\n\
-             <p id=\"progress\" class=\"dim\"></p>\n\
-             <p><a class=\"go\" href=\"index.html\">Continue where you left off</a></p>\n\
-             </header>\n\
-             <main>\n\
-             <h2>What comes first?</h2>\n\
-             <p>Each line leads from a lesson to a lesson that needs it.</p>\n\
-             <nav class=\"map\" aria-label=\"Map of the lessons\" tabindex=\"0\">\n{}\n</nav>\n\
-             <h2>All lessons</h2>\n\
-             <p class=\"find\"><label>Find a lesson \
-             <input id=\"find\" type=\"search\"></label>\n\
-             <span id=\"found\" role=\"status\"></span></p>\n\
-             <ol class=\"lessons\">\n{list}</ol>\n\
-             </main>\n\
-             </body>\n\
-             </html>\n",
-            map::draw(self),
+            r#"<!doctype html>
+<html lang="en" data-build="{build}">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="{POLICY}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<meta name="description" content="{SUMMARY}">
+<title>{title}</title>
+<link rel="icon" href="favicon.svg?{build}" type="image/svg+xml">
+<link rel="stylesheet" href="lab.css?{build}">
+<script type="module" src="lessons.js?{build}"></script>
+</head>
+<body class="course-page" data-course="{kind}">
+<header class="course-top">
+<span class="course-brand"><span class="logo"><i></i><i></i><i></i></span>hashslot</span>
+<p id="progress"></p>
+</header>
+<main>
+<p class="course-offline">The server does not answer. This is the copy that your browser kept.</p>
+<div class="course-hero">
+<div>
+<h1>{title}</h1>
+<p class="course-summary">{SUMMARY}</p>
+<a id="start" href="{start}">Start</a>
+</div>
+{figure}</div>
+{path}<div class="course-heading">
+<h2>All lessons</h2>
+<p class="course-find"><span id="found" role="status"></span>
+<label>Find a lesson <input id="find" type="search"></label></p>
+</div>
+{lessons}</main>
+<script type="application/json" id="index">{index}</script>
+</body>
+</html>
+"#
         )
     }
 
-    fn item(&self, entry: &Entry, list: &mut String) {
-        let link = |entry: &Entry| {
-            let (address, title) = (escaped(&entry.address), escaped(&entry.title));
-            format!("<a href=\"index.html#{address}\">{title}</a>")
-        };
-        let minutes = match entry.minutes {
-            0 => String::new(),
-            minutes => format!("{minutes} min"),
-        };
-        // Writing to a text cannot fail.
-        let _ = write!(
-            list,
-            "<li data-key=\"{}\"><h3>{}</h3> <span class=\"state\">{minutes}</span>\n<p>{}</p>\n",
-            escaped(&entry.key),
-            link(entry),
-            escaped(&entry.about),
-        );
-        if !entry.needs.is_empty() {
-            let needs = entry.needs.iter().map(|&needed| link(&self.entries[needed]));
-            let needs = needs.collect::<Vec<_>>().join(", ");
-            let _ = writeln!(list, "<p class=\"dim\">First you need: {needs}</p>");
-        }
-        if !entry.topics.is_empty() {
-            let topics = escaped(&entry.topics.join(" \u{b7} "));
-            let _ = writeln!(list, "<p class=\"dim\">{topics}</p>");
-        }
-        list.push_str("</li>\n");
+    /// The positions of built-in lessons, by id.
+    fn positions(&self, ids: &[&str]) -> Vec<usize> {
+        let position = |id: &&str| self.entries.iter().position(|entry| entry.key == *id);
+        ids.iter().filter_map(position).collect()
     }
+
+    fn one_hour(&self) -> String {
+        let step = |position: usize| {
+            let entry = &self.entries[position];
+            format!(
+                "<li data-key=\"{}\"><a href=\"{}\"><b>{}</b> {}</a></li>\n",
+                escaped(&entry.key),
+                href(entry),
+                escaped(&entry.title),
+                status(entry),
+            )
+        };
+        let steps: String = self.positions(ONE_HOUR).into_iter().map(step).collect();
+        format!(
+            "<section class=\"course-hour\">\n<h2>If you have one hour</h2>\n\
+             <ol>\n{steps}</ol>\n</section>\n"
+        )
+    }
+
+    fn chapters(&self) -> String {
+        let section = |(chapter, number): (&Chapter, usize)| {
+            format!(
+                "<section class=\"course-chapter\">\n<div class=\"course-cover\">\n\
+                 <h3><small>Chapter {number}</small> {}</h3>\n\
+                 <div class=\"course-picture\" aria-hidden=\"true\" inert></div>\n</div>\n\
+                 {}</section>\n",
+                escaped(chapter.title),
+                self.list(self.positions(chapter.lessons), "h4"),
+            )
+        };
+        CHAPTERS.iter().zip(1..).map(section).collect()
+    }
+
+    /// A list of lessons, whose titles are `heading` elements.
+    fn list(&self, positions: impl IntoIterator<Item = usize>, heading: &str) -> String {
+        let items: String = positions.into_iter().map(|at| self.item(at, heading)).collect();
+        format!("<ol class=\"course-lessons\">\n{items}</ol>\n")
+    }
+
+    fn item(&self, position: usize, heading: &str) -> String {
+        let entry = &self.entries[position];
+        let needs: Vec<String> = entry.needs.iter().map(|&at| link(&self.entries[at])).collect();
+        let needs = match needs.is_empty() {
+            true => String::new(),
+            false => format!("<p class=\"course-needs\">First you need: {}</p>", needs.join(", ")),
+        };
+        format!(
+            "<li data-key=\"{}\" data-titles=\"{}\">\n<span class=\"course-number\">{}</span>\n\
+             <{heading} class=\"course-title\">{}</{heading}> {}\n\
+             <p class=\"course-about\">{}</p>{needs}</li>\n",
+            escaped(&entry.key),
+            escaped(&json!(entry.variant_titles).to_string()),
+            entry.number.map_or("Start".to_owned(), |number| number.to_string()),
+            link(entry),
+            status(entry),
+            escaped(&entry.about),
+        )
+    }
+}
+
+fn href(entry: &Entry) -> String {
+    format!("index.html#{}", escaped(&entry.address))
+}
+
+fn link(entry: &Entry) -> String {
+    format!("<a href=\"{}\">{}</a>", href(entry), escaped(&entry.title))
+}
+
+/// The duration, and an empty element in which the script writes the progress.
+fn status(entry: &Entry) -> String {
+    let minutes = match entry.minutes {
+        0 => String::new(),
+        minutes => format!("{minutes} min"),
+    };
+    format!("<span class=\"course-time\"><span class=\"course-state\"></span> {minutes}</span>")
 }
 
 /// A text in HTML, between tags or in quotes.
@@ -101,6 +176,8 @@ mod tests {
     use std::path::Path;
     use std::{env, fs};
 
+    use hashslot_core::lab::{FIRST_LESSON, SHELF};
+
     use super::*;
     use crate::course::Text;
 
@@ -119,12 +196,30 @@ mod tests {
     }
 
     #[test]
+    fn the_built_in_course_starts_with_the_first_lesson() {
+        let page = Course::of_shelf().page(BUILD);
+        assert!(page.contains(&format!("id=\"start\" href=\"index.html#lesson={FIRST_LESSON}\"")));
+        assert_eq!(page.matches("class=\"course-number\"").count(), SHELF.len());
+        let intro = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/static/intro.js");
+        let constant = format!("FIRST_LESSON = \"{FIRST_LESSON}\"");
+        assert!(fs::read_to_string(intro).unwrap().contains(&constant));
+    }
+
+    #[test]
+    fn a_folder_is_one_list_without_pictures() {
+        let text = Text { file: "a.md".to_owned(), source: "Zebras".to_owned() };
+        let page = Course::of_folder("Mine".to_owned(), &[text]).unwrap().page(BUILD);
+        assert!(!page.contains("<section") && !page.contains("course-picture"));
+        assert!(page.contains("\"zebra\":[0]"));
+    }
+
+    #[test]
     fn the_texts_of_people_stay_texts() {
         let source = "---\nformat: 1\nredis: \"7.0\"\ntitle: <b>\"1\" & 2\nabout: <script>\n\
-            minutes: 5\nmisconception: M\ncluster: { masters: 3 }\n---\n## <i>\n";
+            minutes: 5\nmisconception: M\ncluster: { masters: 3 }\n---\n## <em>\n";
         let text = Text { file: "a\"b.md".to_owned(), source: source.to_owned() };
         let page = Course::of_folder("<u>".to_owned(), &[text]).unwrap().page(BUILD);
-        for raw in ["<b>", "<script>", "<i>", "<u>", "a\"b"] {
+        for raw in ["<b>", "<script>", "<em>", "<u>", "a\"b"] {
             assert!(!page.contains(raw), "{raw}");
         }
         assert!(page.contains("&lt;b&gt;&quot;1&quot; &amp; 2"));

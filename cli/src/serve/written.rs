@@ -1,5 +1,5 @@
 //! `hashslot serve LESSON.md`: the page opens the lesson that its author is writing, and again
-//! whenever the file is saved. The same with a folder, which also gets a list of its lessons.
+//! whenever the file is saved. The same with a folder, which also gets a course page.
 //!
 //! The page asks for `written.json` once a second and compares; so any editor will do, however it
 //! saves, and nothing has to watch the files. Only a page of ours gets them (`http::Guard`).
@@ -18,7 +18,7 @@ use serde_json::json;
 
 use super::answer;
 use super::http::Guard;
-use crate::course::{Course, Folder, Text, address};
+use crate::course::{Course, Folder, Text, address, outline};
 use crate::failure::Failure;
 use crate::site;
 
@@ -46,9 +46,8 @@ pub fn router(path: &Path, guard: Guard) -> Router {
             Desk { folder: Folder::of(path), lesson: Some(file.into_owned()), guard }
         }
     };
-    let mut router = Router::new()
-        .route("/worlds.json", get(|| async { Json(json!({ "served": false, "written": true })) }))
-        .route("/written.json", get(written));
+    let mut router =
+        Router::new().route("/worlds.json", get(offer)).route("/written.json", get(written));
     if desk.lesson.is_none() {
         router = router.route("/lessons.html", get(list));
     }
@@ -75,6 +74,15 @@ pub fn check(path: &Path) -> Result<(), Failure> {
 /// What a browser is to ask for again each time.
 const FRESH: [(header::HeaderName, &str); 1] = [(header::CACHE_CONTROL, "no-store")];
 
+/// `worlds.json`. A folder adds its outline, for the requests that may read its lessons.
+async fn offer(State(desk): State<Arc<Desk>>, headers: HeaderMap) -> Response {
+    let mut offer = json!({ "served": false, "written": true });
+    if desk.lesson.is_none() && desk.guard.allow(&headers).is_ok() {
+        offer["course"] = outline(&desk.texts());
+    }
+    (FRESH, Json(offer)).into_response()
+}
+
 async fn written(
     State(desk): State<Arc<Desk>>,
     Query(wish): Query<Wish>,
@@ -98,15 +106,18 @@ async fn list(State(desk): State<Arc<Desk>>, headers: HeaderMap) -> Response {
     if let Err(refused) = desk.guard.allow(&headers) {
         return (refused.status, refused.to_string()).into_response();
     }
-    let files = desk.folder.files();
-    let texts: Vec<Text> = files.iter().filter_map(|file| desk.folder.read(file).ok()).collect();
-    match Course::of_folder(desk.folder.title(), &texts) {
+    match Course::of_folder(desk.folder.title(), &desk.texts()) {
         Ok(course) => (FRESH, Html(course.page(site::build()))).into_response(),
         Err(mistake) => (FRESH, mistake).into_response(),
     }
 }
 
 impl Desk {
+    /// The readable lessons of the folder, in order.
+    fn texts(&self) -> Vec<Text> {
+        self.folder.files().iter().filter_map(|file| self.folder.read(file).ok()).collect()
+    }
+
     /// The file that is shown to who wishes for this address.
     fn file(&self, wish: &str) -> String {
         let files = self.folder.files();
