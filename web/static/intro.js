@@ -1,9 +1,14 @@
 // Shows the first paragraphs of the lesson while the wasm module loads. The site task renders them
 // into intros.json, from the built-in lessons. Build: BUILD_OF_THE_SITE.
 
+// `hashslot_core::lab::FIRST_LESSON`; a test compares them.
+const FIRST_LESSON = "why-a-cluster";
+
 // The id of the lesson that is about to open, if it is known without the simulator.
-function lessonId(intros, last) {
-  if (!location.hash) return last ?? [...intros.keys()][0];
+function lessonId(offer, last) {
+  if (["", "#page"].includes(location.hash)) {
+    return ["page", "kept"].includes(offer) ? (last ?? FIRST_LESSON) : undefined;
+  }
   return location.hash.match(/^#lesson=([\w-]+)$/)?.[1];
 }
 
@@ -11,8 +16,7 @@ function lessonId(intros, last) {
 export async function showIntro(offered, last) {
   const { lessons } = await (await fetch("intros.json?BUILD_OF_THE_SITE")).json();
   const intros = new Map(lessons);
-  if (!["page", "kept"].includes(await offered) && !location.hash) return;
-  const id = lessonId(intros, last);
+  const id = lessonId(await offered, last);
   const boot = document.querySelector("#app > .boot");
   if (!boot || boot.role === "alert" || !intros.has(id)) return;
   const frame = document.querySelector("#loading").content.cloneNode(true);

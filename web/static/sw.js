@@ -6,11 +6,15 @@ const NAME = `hashslot ${BUILD}`;
 // The first version of this helper kept whatever was asked for, under this name.
 const FIRST = "hashslot";
 const SCRIPTS = ["boot.js", "page.js", "intro.js", "worker.js", "study.js", "hashslot.js"];
-const PARTS = ["favicon.svg", "lab.css", "intros.json", "hashslot_bg.wasm", ...SCRIPTS];
-// These are kept once they were needed.
-const SELDOM = ["lessons.js"];
+const ASSETS = ["favicon.svg", "lab.css", "intros.json", "hashslot_bg.wasm"];
+const PARTS = [...ASSETS, ...SCRIPTS, "lessons.js"];
 const LIST = "lessons.html";
-const FILES = ["./", ...PARTS.map((part) => `${part}?${BUILD}`)];
+// These contain the build id.
+const FILES = ["./", LIST, ...PARTS.map((part) => `${part}?${BUILD}`)];
+// The pictures of the course page are recorded data, without a build id.
+const PICTURES = "stages.json";
+// A site with its own course lists this among its lessons. Other servers' answers are never cached.
+const WORLDS = "worlds.json";
 // The page asks for a lesson by its checksum, and refuses the text of another build.
 const LESSONS = "LESSONS_OF_THE_SITE".split(" ");
 const PATIENCE_MS = 5000;
@@ -18,7 +22,8 @@ let wasStale = false;
 
 async function keep() {
   const cache = await caches.open(NAME);
-  await cache.addAll([...FILES, ...LESSONS].map((file) => new Request(file, { cache: "no-cache" })));
+  const files = [...FILES, `${PICTURES}?${BUILD}`, ...LESSONS];
+  await cache.addAll(files.map((file) => new Request(file, { cache: "no-cache" })));
   // The server may have changed to another build meanwhile.
   for (const file of FILES) {
     const text = await (await cache.match(file)).text();
@@ -69,26 +74,9 @@ addEventListener("activate", (event) => event.waitUntil(takeOver()));
 
 const keptOf = (request) => caches.match(request).catch(() => undefined);
 
-async function fetchAndKeep(request) {
-  const answer = await fetch(request);
-  if (answer.ok) {
-    const copy = answer.clone();
-    caches.open(NAME).then((cache) => cache.put(request, copy)).catch(() => {});
-  }
-  return answer;
-}
-
-// The list of lessons is asked for each time, as the page is.
-async function openList(request) {
-  return fetchAndKeep(request).catch(async (error) => {
-    const kept = await keptOf(request);
-    if (!kept) throw error;
-    return kept;
-  });
-}
-
-async function openPage(request) {
-  const kept = await keptOf("./");
+// Network first, for a page that is cached as `name`.
+async function openPage(request, name) {
+  const kept = await keptOf(name);
   if (!kept) return fetch(request);
   const late = new Promise((found) => setTimeout(found, PATIENCE_MS));
   const fresh = await Promise.race([fetch(request).catch(() => undefined), late]);
@@ -104,13 +92,13 @@ addEventListener("fetch", (event) => {
   const name = href.slice(self.registration.scope.length).replace(/[?#].*/, "");
   if (request.method !== "GET" || !href.startsWith(self.registration.scope)) return;
   if (request.mode === "navigate" && (name === "" || name === "index.html")) {
-    event.respondWith(openPage(request));
+    event.respondWith(openPage(request, "./"));
   } else if (request.mode === "navigate" && name === LIST) {
-    event.respondWith(openList(request));
-  } else if (PARTS.includes(name) && search) {
+    event.respondWith(openPage(request, LIST));
+  } else if ((PARTS.includes(name) || name === PICTURES) && search) {
     event.respondWith(keptOf(request).then((kept) => kept ?? fetch(request)));
-  } else if (SELDOM.includes(name) && search) {
-    event.respondWith(keptOf(request).then((kept) => kept ?? fetchAndKeep(request)));
+  } else if (name === WORLDS && LESSONS.includes(name)) {
+    event.respondWith(fetch(request).catch(async () => (await keptOf(name)) ?? Response.error()));
   } else if (LESSONS.includes(name)) {
     event.respondWith(keptOf(name).then((kept) => kept ?? fetch(request)));
   }
