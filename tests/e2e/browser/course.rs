@@ -1,12 +1,14 @@
-//! The list of lessons, and a course of somebody's own: as a web site, and while it is written.
+//! The course page, and a course of somebody's own: as a web site, and while it is written.
 
 use std::fs;
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
+use hashslot_core::lab::{FIRST_LESSON, SHELF};
+use hashslot_core::lesson::Lesson;
 use hashslot_tests::binary;
-use hashslot_tests::browser::{Browser, CommandServer, Screen, Theme};
+use hashslot_tests::browser::{Browser, CommandServer, Page, Screen, Theme};
 use serde_json::json;
 
 /// The file server that `hashslot site` recommends, with the site under a sub-path. When this is
@@ -71,38 +73,126 @@ fn course(name: &str) -> PathBuf {
     folder
 }
 
+const HAS_WORKER: &str = "return navigator.serviceWorker.controller !== null;";
+
+/// Replaces the query, and returns the keys of the lessons that remain visible.
+async fn search(page: &Page, query: &str) -> Vec<String> {
+    page.evaluate("document.querySelector('#find').value = ''; return true;").await;
+    page.enter("#find", query).await;
+    let keys = "return [...document.querySelectorAll('.course-lessons > li:not([hidden])')]
+        .map((item) => item.dataset.key);";
+    serde_json::from_value(page.evaluate(keys).await).expect("keys are strings")
+}
+
+/// Asserts that `worlds.json` lists the two lessons of `course`, by the course page's keys.
+async fn assert_outline(page: &Page) {
+    let outline = "return fetch('worlds.json').then((it) => it.json()).then((it) => it.course);";
+    let keys = search(page, "about").await;
+    let expected = json!([
+        { "key": keys[0], "address": "file=01-begin", "title": "The beginning",
+          "about": "About The beginning.", "minutes": 5 },
+        { "key": keys[1], "address": "file=02-the_20end", "title": "The end & more",
+          "about": "About The end & more.", "minutes": 5 },
+    ]);
+    assert_eq!(page.evaluate(outline).await, expected);
+}
+
 #[tokio::test]
-async fn the_list_of_lessons_shows_what_is_done_and_finds_words() {
+async fn the_root_address_opens_the_course_and_back_returns_to_it() {
     let Some(browser) = Browser::start().await else {
         return;
     };
     let server = CommandServer::start();
     let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
+    page.wait_for_text("#start", "Start").await;
+    page.click("#start").await;
     page.click("#primary").await;
-    page.wait_for_value("return localStorage.getItem('hashslot last') !== null;").await;
-    page.click("#lessons summary").await;
-    page.click("#lessons a[href='lessons.html']").await;
-    page.wait_for_text(".lessons li:first-child .state", "started").await;
-    page.wait_for_text("#progress", &format!("0 of {}", hashslot_core::lab::SHELF.len())).await;
+    let last = format!("return localStorage.getItem('hashslot last') === '{FIRST_LESSON}';");
+    page.wait_for_value(&last).await;
+    page.evaluate("history.back(); return true;").await;
+    page.wait_for_text("#start", "Continue: Why a cluster?").await;
+    page.wait_for_text(".course-lessons .course-state", "started").await;
+    page.wait_for_text("#progress", &format!("0 of {}", SHELF.len())).await;
+    page.click("#start").await;
+    page.wait_for_text("main.lesson", "One server is too small").await;
+}
+
+#[tokio::test]
+async fn the_course_page_passes_the_audit_and_finds_words() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let server = CommandServer::start();
+    let url = format!("{}lessons.html", server.url);
     for (screen, theme, name) in [
-        (Screen::DESKTOP, Theme::Light, "the list of lessons"),
-        (Screen::PHONE, Theme::Dark, "the list of lessons on a phone"),
+        (Screen::DESKTOP, Theme::Light, "the course page"),
+        (Screen::PHONE, Theme::Dark, "the course page on a phone"),
     ] {
-        let url = format!("{}lessons.html", server.url);
-        let other = browser.open(&url, screen, theme).await;
-        other.find(".map svg").await;
-        other.screenshot(name).await;
-        assert_eq!(other.audit(name).await, Vec::<String>::new());
+        let page = browser.open(&url, screen, theme).await;
+        page.wait_for_text("#progress", "lessons").await;
+        page.screenshot(name).await;
+        assert_eq!(page.audit(name).await, Vec::<String>::new());
     }
-    page.enter("#find", "crossslot").await;
-    page.wait_for_text("#found", "lesson").await;
-    page.enter("#find", " misses").await;
+    let page = browser.open(&url, Screen::DESKTOP, Theme::Light).await;
+    page.wait_for_text("#progress", "lessons").await;
+    for (query, lesson) in [
+        ("CROSSSLOT", "hash-slots"),
+        ("resharding", "open-slots"),
+        ("eviction", "memory"),
+        ("TTL", "caches"),
+    ] {
+        let found = search(&page, query).await;
+        assert!(found.iter().any(|key| key == lesson), "{query}: {found:?}");
+        assert!(found.len() < SHELF.len() / 2, "{query}: {found:?}");
+    }
+    search(&page, "crossslot zebra").await;
     page.wait_for_text("#found", "no lessons").await;
-    page.evaluate("document.querySelector('#find').value = ''; return true;").await;
-    page.enter("#find", "misses many").await;
-    page.wait_for_text("#found", "1 lesson").await;
-    page.click(".lessons li:not([hidden]) a").await;
-    page.wait_for_text("main.lesson", "A shop stores its prices").await;
+}
+
+#[tokio::test]
+async fn a_visit_to_the_course_page_is_enough_for_offline_use() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let server = CommandServer::start();
+    let root = server.url.clone();
+    let page = browser.open(&format!("{root}lessons.html"), Screen::DESKTOP, Theme::Light).await;
+    page.wait_for_value(HAS_WORKER).await;
+    drop(server);
+    page.go(&root).await;
+    page.wait_for_text(".course-offline", "The server does not answer").await;
+    page.click("#start").await;
+    page.wait_for_text("main.lesson", "One server is too small").await;
+}
+
+#[tokio::test]
+async fn a_finished_variant_counts_for_its_lesson() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let folder = course("a course with variants");
+    let rows = "variants: |\n  foo\n  bar\n";
+    let source = lesson("Store foo", rows, "```lab\n> SET {a}foo 1\nOK\n```");
+    fs::write(folder.join("03-store.md"), &source).expect("the folder is there");
+    let out = folder.with_extension("site");
+    let mut command = Command::new(binary());
+    command.arg("site").arg(&folder).arg("--out").arg(&out);
+    assert!(command.status().expect("the binary was just built").success());
+
+    let server = Python::start(&out);
+    let url = format!("{}#page", server.url);
+    let page = browser.open(&url, Screen::DESKTOP, Theme::Light).await;
+    page.wait_for_text("main.lesson", "The beginning").await;
+    let parsed = Lesson::parse("03-store.md", &source).expect("it has no mistake");
+    page.drop_file("ann.md", &parsed.variant(1)).await;
+    page.wait_for_text("main.lesson", "Store bar").await;
+    page.click("#primary").await;
+    page.wait_for_value("return Object.values(localStorage).some((it) => /^done /.test(it));")
+        .await;
+    page.go(&server.url).await;
+    page.wait_for_text("#progress", "1 of 3").await;
+    page.wait_for_text(".course-lessons li:last-child .course-state", "done").await;
+    page.wait_for_text("#start", "Continue: Store bar").await;
 }
 
 #[tokio::test]
@@ -124,30 +214,33 @@ async fn a_course_of_ones_own_works_from_any_file_server_and_without_a_network()
 
     let server = Python::start(&out);
     let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
+    page.click("#start").await;
     page.wait_for_text("main.lesson", "The beginning").await;
     page.wait_for_value("return document.querySelector('.lesson img').naturalWidth === 1;").await;
     page.click("#primary").await;
     page.wait_for_text(".transcript .output", "OK").await;
     page.click(".lesson a[href^='#file=']").await;
     page.wait_for_text("main.lesson", "The end & more").await;
-    page.wait_for_value("return navigator.serviceWorker.controller !== null;").await;
+    page.wait_for_value(HAS_WORKER).await;
 
     page.go(&format!("{}lessons.html", server.url)).await;
     page.wait_for_text("h1", "Monday <b>class</b>").await;
     page.wait_for_text("#progress", "of 2 lessons").await;
-    page.wait_for_text(".lessons li:last-child .dim", "The beginning").await;
-    assert_eq!(
-        page.evaluate("return document.querySelectorAll('.map path').length;").await,
-        json!(1)
-    );
-    page.click(".lessons li:last-child h3 a").await;
+    page.wait_for_text(".course-needs", "The beginning").await;
+    assert_eq!(search(&page, "next").await.len(), 1);
+    assert_outline(&page).await;
+    page.click(".course-lessons li:last-child h3 a").await;
     page.wait_for_text("main.lesson", "The end & more").await;
 
+    let root = server.url.clone();
     drop(server);
     let other = "return location.href.replace(/#.*/, '#file=01-begin');";
     let address = page.evaluate(other).await;
     page.go(address.as_str().expect("an address is text")).await;
     page.wait_for_text("main.lesson", "The beginning").await;
+    page.go(&root).await;
+    page.wait_for_text("#progress", "of 2 lessons").await;
+    assert_outline(&page).await;
 }
 
 /// The part of a learning platform, by the interface that SCORM 1.2 publishes.
@@ -199,6 +292,9 @@ async fn the_lessons_of_a_folder_are_shown_while_they_are_written() {
     let folder = course("a course being written");
     let server = CommandServer::start_with(&[folder.to_str().expect("its path is text")]);
     let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
+    page.wait_for_text("#progress", "2 lessons").await;
+    assert_outline(&page).await;
+    page.click("#start").await;
     page.wait_for_text("main.lesson", "The beginning").await;
     page.click("#primary").await;
     page.wait_for_text(".transcript .output", "OK").await;
@@ -208,7 +304,7 @@ async fn the_lessons_of_a_folder_are_shown_while_they_are_written() {
     fs::write(folder.join("02-the end.md"), text).expect("the folder is there");
     page.wait_for_text("main.lesson", "Another end").await;
     page.go(&format!("{}lessons.html", server.url)).await;
-    page.wait_for_text(".lessons", "Another end").await;
-    page.click(".lessons li:first-child h3 a").await;
+    page.wait_for_text(".course-lessons", "Another end").await;
+    page.click(".course-lessons li:first-child h3 a").await;
     page.wait_for_text("main.lesson", "The beginning").await;
 }
