@@ -5,9 +5,11 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::attempt::Check;
 use super::player::Pause;
 use super::watch::Live;
 use crate::lesson::{Lesson, RunnerAsk};
+use crate::view::scene::Scene;
 use crate::view::{
     Beliefs, EventList, Flight, Moment, Redirected, SlotMap, Stage, Told, Traffic, Writes,
 };
@@ -136,6 +138,16 @@ pub struct Shown {
     pub begins: Span,
     /// The served cluster, if this is one.
     pub live: Option<Live>,
+    /// What the layers of the stage show.
+    pub scene: Scene,
+    /// The last commands up to the present, as marks of the timeline.
+    pub commands: Vec<Mark>,
+    /// The number of events up to the shown moment.
+    pub until: usize,
+    /// Whether [`Ask::Advance`](super::Ask) has nothing more to show.
+    pub is_caught_up: bool,
+    /// The node that the following client (`redis-cli -c`) is connected to.
+    pub cli_at: u16,
 }
 
 impl Shown {
@@ -160,6 +172,8 @@ pub struct Mark {
     pub position: usize,
     pub moment: Moment,
     pub text: String,
+    /// One to three words.
+    pub label: String,
 }
 
 /// One run of the session.
@@ -191,6 +205,10 @@ pub struct LessonState {
     /// What the steps of the learner have cost up to the moment that is shown, if the lesson stands
     /// at a goal.
     pub spent: u32,
+    /// Each condition of that goal, at the shown moment.
+    pub checks: Vec<Check>,
+    /// The position of the first event that would answer the open prediction.
+    pub horizon: Option<usize>,
 }
 
 impl LessonState {
@@ -211,4 +229,8 @@ pub struct Exchanged {
     pub printed: Vec<String>,
     /// When it was over.
     pub elapsed: Span,
+    /// The position of its first event.
+    pub position: usize,
+    /// The number of events up to the last one that printed something.
+    pub printed_until: usize,
 }

@@ -125,4 +125,12 @@ pub enum Ask {
     Link,
     /// The run that is shown as a text that the command line reads.
     SaveRun,
+    /// Runs the remaining steps of this `lab` block, if the lesson stands there.
+    RunBlock {
+        block: usize,
+    },
+    /// Shows the next event of the story, but nothing that answers an open prediction.
+    Advance,
+    /// Skips to the end of what [`Ask::Advance`] shows.
+    CatchUp,
 }

@@ -9,17 +9,53 @@
 
 use std::ops::ControlFlow;
 
+use serde::{Deserialize, Serialize};
+
 use super::transcript::lines_of;
 use crate::lesson::{Goal, Wanted, What};
 use crate::words::{Span, Time};
 use crate::world::World;
+use crate::world::client::ClientNote;
 use crate::world::condition::Condition;
 use crate::world::event::EventKind;
 use crate::world::session::{Branch, Session};
-use crate::world::step::{Line, Step};
+use crate::world::step::{ClientName, Line, Port, Step};
 
 /// How often the conditions are looked at.
 const GLANCE: Span = Span::from_millis(100);
+
+/// One condition of a goal, at the shown moment.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Check {
+    Open,
+    /// A state that has to last has lasted this long.
+    Holding(Span),
+    Met,
+    /// A state that has to last ended after this long.
+    Broken(Span),
+}
+
+/// A step of an attempt.
+struct Done<'a> {
+    step: &'a Step,
+    printed: Vec<String>,
+    /// The node that gave the final reply.
+    answered_by: Option<Port>,
+}
+
+impl Done<'_> {
+    /// A condition that names a node's prompt also accepts that node's reply to `redis-cli -c`.
+    fn answers(&self, wanted: &Wanted) -> bool {
+        let as_plain = match (self.step, self.answered_by) {
+            (Step::Command { client: ClientName::Cli, args, ids }, Some(port)) => {
+                let (args, ids) = (args.clone(), ids.clone());
+                Some(Step::Command { client: ClientName::Node(port), args, ids })
+            }
+            _ => None,
+        };
+        [self.step].into_iter().chain(&as_plain).any(|it| wanted.is_answered_by(it, &self.printed))
+    }
+}
 
 /// A run on which somebody tries to reach a goal.
 pub(super) struct Attempt<'a> {
@@ -56,15 +92,20 @@ impl<'a> Attempt<'a> {
     }
 
     /// The steps up to the moment that is shown, and what each has printed.
-    fn steps(&self) -> Vec<(&'a Step, Vec<String>)> {
+    fn steps(&self) -> Vec<Done<'a>> {
         let (session, begins) = (self.session, self.begins());
         let count = session.position().saturating_sub(begins);
-        let mut steps: Vec<(&Step, Vec<String>)> = Vec::new();
+        let mut steps: Vec<Done> = Vec::new();
         for event in session.trace().from(begins).take(count) {
             if let EventKind::Step(step) = &event.kind {
-                steps.push((&**step, Vec::new()));
-            } else if let Some((_, printed)) = steps.last_mut() {
-                printed.extend(lines_of(session.world(), event));
+                steps.push(Done { step, printed: Vec::new(), answered_by: None });
+            } else if let Some(done) = steps.last_mut() {
+                done.printed.extend(lines_of(session.world(), event));
+                if let EventKind::Client(note) = &event.kind
+                    && let ClientNote::Answered { node, .. } = &**note
+                {
+                    done.answered_by = Port::new(node.port());
+                }
             }
         }
         steps
@@ -72,7 +113,7 @@ impl<'a> Attempt<'a> {
 
     /// What the steps up to the moment that is shown have cost.
     pub fn spent(&self) -> u32 {
-        self.steps().iter().map(|(step, printed)| self.goal.cost(step, printed)).sum()
+        self.steps().iter().map(|done| self.goal.cost(done.step, &done.printed)).sum()
     }
 
     /// Why a line may not be done here, and what may; nothing if it may.
@@ -86,10 +127,50 @@ impl<'a> Attempt<'a> {
         let steps = self.steps();
         let is_missing = |it: &&Wanted| {
             let is_answer = matches!(it.what, What::Answer { .. });
-            is_answer && !steps.iter().any(|(step, printed)| it.is_answered_by(step, printed))
+            is_answer && !steps.iter().any(|done| done.answers(it))
         };
         let answers = self.goal.wanted.iter().filter(is_missing);
         answers.chain(self.untrue(since)).collect()
+    }
+
+    /// Each condition at the shown moment.
+    pub fn checks(&self) -> Vec<Check> {
+        let steps = self.steps();
+        let met = |is_met: bool| if is_met { Check::Met } else { Check::Open };
+        let check = |wanted: &Wanted| match &wanted.what {
+            What::Answer { .. } => met(steps.iter().any(|done| done.answers(wanted))),
+            What::State { condition, held: Span::ZERO } => {
+                met(self.session.world().holds(condition))
+            }
+            What::State { condition, held } => self.lasting(condition, *held),
+        };
+        self.goal.wanted.iter().map(check).collect()
+    }
+
+    /// For how long a state has lasted. Looks back at most four times as long as it has to last.
+    fn lasting(&self, condition: &Condition, held: Span) -> Check {
+        let (start, now) = (self.before.ends_at(), self.session.now());
+        let skipped = now.since(start).micros().saturating_sub(4 * held.micros());
+        let (mut since, mut check) = (None, Check::Open);
+        let mut look = |world: &World| {
+            let lasted = |since: Time| world.now().since(since);
+            check = match (world.holds(condition), since) {
+                (true, _) if lasted(*since.get_or_insert(world.now())) >= held => Check::Met,
+                (true, _) => Check::Holding(since.map_or(Span::ZERO, lasted)),
+                (false, Some(began)) if check != Check::Met => Check::Broken(lasted(began)),
+                (false, _) => check,
+            };
+            since = since.filter(|_| world.holds(condition));
+        };
+        self.session.watch(start + Span::from_micros(skipped), GLANCE, |world| {
+            if world.now() >= now {
+                return ControlFlow::Break(());
+            }
+            look(world);
+            ControlFlow::Continue(())
+        });
+        look(self.session.world());
+        check
     }
 
     /// The states that do not hold, as [`Attempt::missing`] has it.

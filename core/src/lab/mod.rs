@@ -6,6 +6,7 @@
 //! in the past up to the present, to which the stage, the sentence and the clock belong.
 //!
 //! - `ask` and `answer`: what can be asked and answered; `player`: the lesson on the session;
+//! - `playback`: a block in one request, and the stage that follows; `course`: the chapters;
 //! - `time`: the shown moment moves; `shown`: what is to be seen there; `eyes`: by whom;
 //! - `deeds` and `link`: the lab as a text; `opening`: a lab from a text; `watch`: the lab of who
 //!   watches a cluster that is served to real clients;
@@ -16,11 +17,13 @@
 mod answer;
 mod ask;
 mod attempt;
+mod course;
 mod deeds;
 mod eyes;
 mod inspect;
 mod link;
 mod opening;
+mod playback;
 mod player;
 mod shelf;
 mod shown;
@@ -36,6 +39,8 @@ pub use answer::{
     Answer, Arrow, Exchanged, Lane, LessonState, Mark, Reason, Response, Shelved, Shown,
 };
 pub use ask::{Ask, Request};
+pub use attempt::Check;
+pub use course::{CHAPTERS, Chapter, FIRST_LESSON, ONE_HOUR, course_order};
 pub use inspect::inspect;
 pub use link::{LEAD as LINK_LEAD, mended as mended_address};
 pub use opening::own_key;
@@ -180,6 +185,9 @@ impl Desk {
                 eyes.by = port;
             }
             Ask::ShowTraffic { traffic } => eyes.traffic = *traffic,
+            Ask::RunBlock { block } => self.run_block(*block)?,
+            Ask::Advance => self.advance(),
+            Ask::CatchUp => self.catch_up(),
             Ask::Show => {}
             question => return self.look_up(question, eyes),
         }
@@ -279,6 +287,8 @@ impl Desk {
         let mut shown = shown::shown(&self.player, &self.moments, eyes, self.place, self.before);
         let end = self.player.session().ends_at();
         shown.live = self.live();
+        shown.cli_at = self.cli_at();
+        shown.is_caught_up = shown.is_present || self.is_at_horizon();
         if shown.live.is_some() {
             // A cluster that is served for days has more moments than anybody can see.
             keep_last(&mut shown.marks, WATCHED_MARKS_MAX);

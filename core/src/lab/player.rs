@@ -13,13 +13,14 @@ use serde::{Deserialize, Serialize};
 
 use super::answer::{Exchanged, LessonState};
 use super::attempt::Attempt;
+use super::playback::Horizon;
 use super::{transcript, trial};
 use crate::lesson::{
-    Block, Finding, Goal, Lesson, Mode, Observation, Runner, RunnerAsk, Stage, Target,
+    Block, Exchange, Finding, Goal, Lesson, Mode, Observation, Runner, RunnerAsk, Stage, Target,
 };
 use crate::words::{Span, TextError, Time};
 use crate::world::session::{Bookmark, Session};
-use crate::world::step::Line;
+use crate::world::step::{Line, Step};
 
 /// The branch on which the lesson itself runs.
 pub(super) const LESSON: usize = 0;
@@ -206,11 +207,18 @@ impl Player {
     }
 
     fn perform(&mut self, line: usize, action: &Line) -> Observation {
+        let position = self.session.position();
         let printed = transcript::perform(&mut self.session, action);
         if self.session.current() == LESSON {
             let elapsed = self.session.world().elapsed();
             let step = action.to_string();
-            self.done.push(Exchanged { line, step, printed: printed.clone(), elapsed });
+            let (world, trace) = (self.session.world(), self.session.trace());
+            let prints = |&at: &usize| {
+                trace.get(at).is_some_and(|it| !transcript::lines_of(world, it).is_empty())
+            };
+            let printed_until = (position..trace.len()).rfind(prints).map_or(0, |at| at + 1);
+            let printed = printed.clone();
+            self.done.push(Exchanged { line, step, printed, elapsed, position, printed_until });
         }
         Observation::Printed(printed)
     }
@@ -401,7 +409,34 @@ impl Player {
         note_verdict(&mut verdicts, &ask);
         let spent = self.attempt().map_or(0, |attempt| attempt.spent());
         let (block, done) = (self.runner.block(), self.done.clone());
-        LessonState { block, ask, pause, done, verdicts, spent }
+        let checks = self.attempt().map(|attempt| attempt.checks()).unwrap_or_default();
+        let horizon = self.horizon().map(|horizon| horizon.position);
+        LessonState { block, ask, pause, done, verdicts, spent, checks, horizon }
+    }
+
+    /// The block at which the lesson stands.
+    pub(super) fn block(&self) -> usize {
+        self.runner.block()
+    }
+
+    /// Where the stage stops while the next prediction asks for a role or a state that it draws:
+    /// before the waits that end the preceding block, or else before the last step of that block.
+    pub(super) fn horizon(&self) -> Option<Horizon> {
+        let (blocks, is_live) = (&self.lesson().blocks, |block: &Block| !block.is_text());
+        let next = self.block() + blocks.get(self.block()..)?.iter().position(is_live)?;
+        let Block::Predict(predict) = &blocks[next] else { return None };
+        let is_open = next > self.block() || matches!(self.next(), RunnerAsk::Predict { .. });
+        if !is_open || !predict.asks_for_state() || self.session.current() != LESSON {
+            return None;
+        }
+        let Block::Lab(lab) = blocks[..next].iter().rfind(|it| is_live(it))? else { return None };
+        let is_wait =
+            |it: &&Exchange| matches!(it.action, Line::Step(Step::Run(_) | Step::RunUntil { .. }));
+        let hidden = lab.exchanges.iter().rev().take_while(is_wait).count().max(1);
+        let first = self.done.len().checked_sub(hidden)?;
+        let before = first.checked_sub(1).map_or(Span::ZERO, |index| self.done[index].elapsed);
+        let at = self.session.world().origin() + before;
+        Some(Horizon { position: self.done[first].position, at })
     }
 }
 

@@ -9,6 +9,7 @@ use crate::world::World;
 use crate::world::client::ClientNote;
 use crate::world::event::{EventKind, What};
 use crate::world::session::{Branch, Session};
+use crate::world::step::Step;
 use crate::world::trace::Trace;
 
 /// Where in the past the learner is: at an event, or between two.
@@ -37,11 +38,19 @@ pub fn shown(
         own.all().iter().filter_map(|&found| mark(trace, found, origin, &names)).collect();
     let elapsed = place.at.since(origin);
     let from = before.map(|before| before.at).filter(|&from| from < place.at);
+    let until = place.position.map_or_else(|| trace.at(place.at), |position| position + 1);
+    let stage = stage(world, eyes);
+    let follow = &player.lesson().front.staging.follow;
     Shown {
+        scene: view::scene::scene((world, trace), own, &stage, until, follow),
+        commands: commands(trace, own, until, origin),
+        until,
+        is_caught_up: false,
+        cli_at: 0,
         elapsed,
         present: session.ends_at().since(origin),
         is_present: is_present(session, place),
-        stage: stage(world, eyes),
+        stage,
         traffic: eyes.traffic,
         arrow: now.as_ref().and_then(|told| arrow(trace, told)),
         now,
@@ -83,7 +92,46 @@ fn mark(
     names: &Names,
 ) -> Option<Mark> {
     let told = view::tell(trace, position, origin, names)?;
-    Some(Mark { elapsed: told.elapsed, position, moment, text: told.text })
+    let label = match &trace.get(position)?.kind {
+        EventKind::Step(step) => label_of(step),
+        _ => moment.label().to_owned(),
+    };
+    Some(Mark { elapsed: told.elapsed, position, moment, text: told.text, label })
+}
+
+/// How many commands before the shown event, and how many after it, the timeline marks.
+const COMMANDS_AROUND: usize = 3;
+
+/// The commands around the shown event that are no moments themselves.
+fn commands(trace: &Trace, moments: &Moments, until: usize, origin: Time) -> Vec<Mark> {
+    let mark = |&position: &usize| {
+        let event = trace.get(position).filter(|_| !moments.is_moment(position))?;
+        let EventKind::Step(step) = &event.kind else { return None };
+        let (elapsed, moment) = (event.at.since(origin), Moment::Step);
+        Some(Mark { elapsed, position, moment, text: step.recorded(), label: label_of(step) })
+    };
+    let all = moments.commands();
+    let (before, after) = all.split_at(all.partition_point(|&at| at < until));
+    let after = &after[..after.len().min(COMMANDS_AROUND)];
+    let before = &before[before.len().saturating_sub(2 * COMMANDS_AROUND - after.len())..];
+    before.iter().chain(after).filter_map(mark).collect()
+}
+
+/// The first words of a step: `kill 7001`, `GET user:1`, `MEET`.
+fn label_of(step: &Step) -> String {
+    const LABEL_MAX: usize = 16;
+    let text = step.recorded();
+    let mut words = text.split(' ').skip(1);
+    match (words.next().unwrap_or_default(), words.next(), step) {
+        (_, _, Step::Partition(_) | Step::Cut { .. } | Step::Drop { .. } | Step::Slow { .. }) => {
+            text.split(' ').nth(1).unwrap_or_default().to_owned()
+        }
+        (first, Some(second), _) if first.eq_ignore_ascii_case("cluster") => second.to_owned(),
+        (first, Some(second), _) if first.len() + second.len() < LABEL_MAX => {
+            format!("{first} {second}")
+        }
+        (first, ..) => first.chars().take(LABEL_MAX).collect(),
+    }
 }
 
 fn ports(world: &World) -> Vec<u16> {

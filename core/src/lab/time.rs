@@ -136,7 +136,7 @@ impl Desk {
     }
 
     /// Shows a place, or the first moment that there is if that was forgotten.
-    fn go(&mut self, place: Place) {
+    pub(super) fn go(&mut self, place: Place) {
         let at = place.at.max(self.player.session().begins_at());
         let place = Place { at, ..place };
         self.before = (self.place.at < place.at).then_some(self.place);

@@ -18,6 +18,8 @@ pub(super) struct Fence<'a> {
     pub line: usize,
     /// Where the block can hold.
     pub place: Where,
+    /// Whether the info string has the word `setup`.
+    pub is_setup: bool,
     /// The lines between the fences; the first is line `line + 1` of the file.
     pub lines: Vec<&'a str>,
 }
@@ -44,6 +46,9 @@ pub enum Where {
     /// `on=simulator`: no live cluster can be made to do this.
     Simulator,
 }
+
+/// Marks a `lab` block that runs without a press.
+const SETUP: &str = "setup";
 
 type Read = fn(&Fence, &mut Findings, &mut Names) -> Option<Block>;
 
@@ -170,7 +175,8 @@ fn open<'a>(found: &Found, line: usize, findings: &mut Findings<'a>) -> Option<F
     });
     let lines = lines.collect();
     let place = place_of(found, line, findings)?;
-    Some(Fence { line, place, lines })
+    let is_setup = found.info.split_whitespace().any(|word| word == SETUP);
+    Some(Fence { line, place, is_setup, lines })
 }
 
 /// Whether a line would begin a block, if the one around it were closed.
@@ -197,15 +203,15 @@ pub(super) fn unclosed(source: &str) -> Option<usize> {
 
 /// What follows the kind in the info string.
 fn place_of(found: &Found, line: usize, findings: &mut Findings) -> Option<Where> {
-    let mut words = found.info.split_whitespace();
-    let is_lab = words.next() == Some("lab");
-    match words.next() {
+    let is_lab = found.info.split_whitespace().next() == Some("lab");
+    let mut words = found.info.split_whitespace().filter(|&word| !(is_lab && word == SETUP));
+    match words.nth(1) {
         None => Some(Where::Anywhere),
         Some("on=simulator") if is_lab => Some(Where::Simulator),
         Some(other) => {
             let column = column_of(findings.lines()[line - 1], other);
             let message = format!("`{other}` means nothing here");
-            let help = "only `lab on=simulator` has more than one word";
+            let help = "only `lab` takes more words: `setup`, `on=simulator`";
             findings.add(line, TextError::new(column, other.chars().count(), message, help));
             None
         }

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::diagnostic::Findings;
 use super::settings::{self, Keys, Mistake, Placed, Settings};
+use super::staging::{self, Staging};
 use super::written::as_yaml;
 use crate::node::{BrokenRule, Version};
 use crate::words::{ParseSpanError, Span, TextError};
@@ -35,6 +36,8 @@ pub struct FrontMatter {
     #[serde(default)]
     pub broken_rule: Option<BrokenRule>,
     pub cluster: Stage,
+    #[serde(default)]
+    pub staging: Staging,
 }
 
 /// The nodes that a lesson begins with: a cluster that is formed, settled and without keys, or
@@ -109,6 +112,9 @@ const KEYS: Keys = &[
     ("needs", "needs: hash-slots, redirects"),
     ("broken-rule", "broken-rule: forgets-votes"),
     ("variants", "variants: |\n    user:1, 7001\n    user:2, 7002"),
+    ("layers", "layers: keys, clients, opinions"),
+    ("follow", "follow: user:1, cart:7"),
+    ("names", "names: 7001 = database, app = Ann"),
     ("cluster", "cluster: { masters: 3, replicas: 1, node-timeout: 5s, seed: 7 }"),
     ("servers", "servers: 5 standalone"),
     ("sentinel", "sentinel: { replicas: 2, sentinels: 3, down-after: 5s }"),
@@ -188,6 +194,7 @@ fn read_settings(text: &str, findings: &mut Findings) -> Result<Option<FrontMatt
     let needs = settings.text("needs")?.map(|needs| names(&needs.value)).unwrap_or_default();
     let broken_rule = settings.text("broken-rule")?.and_then(|name| check_rule(&name, findings));
     let variants = settings.text("variants")?.map(|rows| read_variants(&rows, findings));
+    let staging = staging::read(&mut settings, findings)?;
     let cluster = read_nodes(&mut settings, findings)?;
     if format.value != 1 {
         let message = format!("this program reads format 1, not {}", format.value);
@@ -214,6 +221,7 @@ fn read_settings(text: &str, findings: &mut Findings) -> Result<Option<FrontMatt
         version,
         broken_rule,
         cluster,
+        staging,
     }))
 }
 
@@ -278,7 +286,7 @@ fn read_sentinels(
 }
 
 /// Names with commas between them.
-fn names(text: &str) -> Vec<String> {
+pub(super) fn names(text: &str) -> Vec<String> {
     text.split(',').map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect()
 }
 
@@ -396,7 +404,12 @@ fn check_span(written: Option<Placed<String>>, findings: &mut Findings) -> Optio
 }
 
 /// Reports a value that YAML could read, but that is not right.
-fn wrong<T: ToString>(value: &Placed<T>, message: &str, help: &str, findings: &mut Findings) {
+pub(super) fn wrong<T: ToString>(
+    value: &Placed<T>,
+    message: &str,
+    help: &str,
+    findings: &mut Findings,
+) {
     let length = value.value.to_string().chars().count();
     let error = TextError::new(value.place.column, length, message, help);
     findings.add(line_of(value.place.line), error);

@@ -107,6 +107,11 @@ impl Goal {
         if is_refused || self.use_of(step) != Use::Tool {
             return 0;
         }
+        // Where the goal names the node that must answer, finding that node is not the task.
+        let names_node = |it: &Wanted| matches!(it.what, What::Answer { client: Some(_), .. });
+        if self.wanted.iter().any(names_node) {
+            return 1;
+        }
         1 + printed.iter().filter(|line| is_redirect_note(line)).count() as u32
     }
 

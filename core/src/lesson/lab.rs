@@ -9,6 +9,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::words::TextError;
+use crate::world::condition::Condition;
 use crate::world::step::{ClientName, Line, Step, VERBS};
 
 use super::Block;
@@ -24,6 +25,29 @@ pub struct Lab {
     pub line: usize,
     pub place: Where,
     pub exchanges: Vec<Exchange>,
+    /// Whether the fence says `lab setup`.
+    #[serde(default)]
+    pub is_marked_setup: bool,
+}
+
+impl Lab {
+    /// Whether the block only prepares the lesson, so that the page runs it without a press: it is
+    /// marked `setup`, or it only creates clients and waits for replicas to connect.
+    pub fn is_setup(&self) -> bool {
+        let prepares = |exchange: &Exchange| {
+            matches!(
+                exchange.action,
+                Line::Step(
+                    Step::Client { .. }
+                        | Step::RunUntil { condition: Condition::Linked { .. }, .. }
+                )
+            )
+        };
+        let creates =
+            |exchange: &Exchange| matches!(exchange.action, Line::Step(Step::Client { .. }));
+        self.is_marked_setup
+            || self.exchanges.iter().all(prepares) && self.exchanges.iter().any(creates)
+    }
 }
 
 /// A step and what it must print.
@@ -70,7 +94,12 @@ pub(super) fn read(fence: &Fence, findings: &mut Findings, names: &mut Names) ->
         }
     }
     exchanges.iter_mut().for_each(|exchange| trim(&mut exchange.expected));
-    Some(Block::Lab(Lab { line: fence.line, place: fence.place, exchanges }))
+    Some(Block::Lab(Lab {
+        line: fence.line,
+        place: fence.place,
+        exchanges,
+        is_marked_setup: fence.is_setup,
+    }))
 }
 
 /// Reads a line with a prompt and checks the names in it.

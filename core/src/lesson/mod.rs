@@ -26,6 +26,7 @@ mod predict;
 mod quiz;
 mod runner;
 mod settings;
+mod staging;
 mod update;
 mod variant;
 mod written;
@@ -49,6 +50,7 @@ pub use markdown::{Inline, Markdown, Node};
 pub use predict::{Choice, Counter, Predict};
 pub use quiz::{Marks, Quiz, QuizOption};
 pub use runner::{CounterRun, Mode, Observation, Runner, RunnerAsk, Target, Unexpected};
+pub use staging::Staging;
 pub use update::{ErrorCodes, update};
 
 /// A lesson, as read from its file.
@@ -73,6 +75,11 @@ pub enum Block {
 }
 
 impl Block {
+    /// Whether the block is only read: prose, or a pointer.
+    pub fn is_text(&self) -> bool {
+        matches!(self, Block::Prose(_) | Block::Look(_))
+    }
+
     /// The line of the file at which the block begins, from 1.
     pub fn line(&self) -> usize {
         match self {
@@ -128,6 +135,7 @@ impl Lesson {
             broken_rule: None,
             version: Version::default(),
             cluster: stage,
+            staging: Staging::default(),
         };
         let source = format!("# {title}\n\n{text}\n");
         let text = Markdown::parse(&source);

@@ -41,6 +41,18 @@ pub struct Choice {
 }
 
 impl Predict {
+    /// Whether the step asks for a role, a link or the state of the cluster, all of which the stage
+    /// draws.
+    pub fn asks_for_state(&self) -> bool {
+        const COMMANDS: [&[&str]; 4] =
+            [&["role"], &["info", "replication"], &["cluster", "info"], &["cluster", "nodes"]];
+        let Step::Command { args, .. } = &self.step else { return false };
+        COMMANDS.iter().any(|words| {
+            args.len() == words.len()
+                && args.iter().zip(*words).all(|(arg, it)| arg.eq_ignore_ascii_case(it.as_bytes()))
+        })
+    }
+
     /// An option as it is shown while the question is open. A wildcard would tell that only this
     /// answer depends on the run, so there is an example in its place.
     pub fn shown(&self, option: usize) -> Vec<String> {

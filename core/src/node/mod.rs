@@ -39,8 +39,8 @@ pub use crate::port::notice::{Gave, Held, Identity, LoadedFrom, NotContinued, No
 pub use crate::port::stream::{Part, ReplId};
 pub use crate::port::{Caused, Effect, Effects, Input, Packet, Service};
 pub use crate::server::{
-    BrokenRule, Config, End, Endpoint, Found, Fsync, LinkPhase, Profile, Switch, UnknownVersion,
-    Version, process_id,
+    BrokenRule, Config, End, Endpoint, Found, Fsync, Gauges, LinkPhase, Profile, Switch,
+    UnknownVersion, Version, process_id,
 };
 
 /// What a node is made from.

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use super::{Belief, Config, Durable, End, Found, Health, Node, Open, Role, sighted};
+use super::{Belief, Config, Durable, End, Found, Gauges, Health, Node, Open, Role, sighted};
 use crate::cluster::Member;
 use crate::data::Keyspace;
 use crate::server::Replication;
@@ -139,6 +139,15 @@ impl Node {
 
     pub fn keyspace(&self) -> &Keyspace {
         self.server.keyspace()
+    }
+
+    pub fn gauges(&self) -> Gauges {
+        self.server.gauges()
+    }
+
+    /// How many writes its replication stream has after `offset`, if the backlog can tell.
+    pub fn writes_after(&self, offset: u64) -> Option<u64> {
+        self.server.writes_after(offset)
     }
 
     /// How many commands its process has run, or its counters have counted since they were reset.

@@ -50,16 +50,11 @@ pub fn glimpse(keyspace: &Keyspace, key: &Bytes) -> Option<String> {
     }
     let (_, [one, many], count, read) =
         READS.iter().find(|(name, ..)| *name == value.type_name())?;
-    // Nothing is changed, and for this role no key is expired.
-    let mut keyspace = keyspace.clone();
-    let mut ask = |words: &[&str]| {
-        let arg = |word: &&str| match *word {
-            "key" => key.clone(),
-            word => Bytes::from(word.to_owned()),
-        };
+    let ask = |words: &[&str]| {
+        let arg =
+            |word: &&str| if *word == "key" { key.clone() } else { Bytes::from(word.to_string()) };
         let call: Vec<Bytes> = words.iter().map(arg).collect();
-        let mut context = Context::new(Time::ZERO, Role::Applying);
-        execute(&mut keyspace, &mut context, &call).reply
+        query(keyspace, &call.iter().map(|arg| &arg[..]).collect::<Vec<_>>())
     };
     let Reply::Integer(count) = ask(&[count, "key"]) else { return None };
     let mut texts = Vec::new();
@@ -67,6 +62,42 @@ pub fn glimpse(keyspace: &Keyspace, key: &Bytes) -> Option<String> {
     collect(if read_is_page(&read) { last(&read) } else { &read }, &mut texts);
     let noun = if count == 1 { one } else { many };
     Some(format!("{count} {noun}: {}", shortened(&texts.join(" "), TEXT_MAX)))
+}
+
+/// A value in a few words: a string in quotes, or the type and size of a collection.
+pub(super) fn summary(keyspace: &Keyspace, key: &Bytes) -> Option<String> {
+    let value = keyspace.get_stored(key)?;
+    if let Some(text) = value.text() {
+        return Some(quoted(text));
+    }
+    let (_, _, count, _) = READS.iter().find(|(name, ..)| *name == value.type_name())?;
+    let Reply::Integer(count) = query(keyspace, &[count.as_bytes(), key]) else { return None };
+    Some(format!("{} of {count}", value.type_name()))
+}
+
+/// A string in quotes; of a long or binary one, its size.
+pub(super) fn quoted(text: &[u8]) -> String {
+    let printable = str::from_utf8(text).ok().filter(|it| !it.contains(char::is_control));
+    match (text.len(), printable) {
+        (..=TEXT_MAX, Some(text)) => format!("\"{text}\""),
+        (1, _) => "1 byte".to_owned(),
+        (bytes @ ..10_000, _) => format!("{bytes} bytes"),
+        (bytes @ ..1_000_000, _) => format!("{} KB", bytes / 1_000),
+        (bytes, _) => format!("{} MB", bytes / 1_000_000),
+    }
+}
+
+/// Runs a read-only command on a copy of the keyspace. No key expires for it.
+pub(super) fn query(keyspace: &Keyspace, call: &[&[u8]]) -> Reply {
+    let call: Vec<Bytes> = call.iter().map(|arg| Bytes::copy_from_slice(arg)).collect();
+    execute(&mut keyspace.clone(), &mut Context::new(Time::ZERO, Role::Applying), &call).reply
+}
+
+/// All strings and scores of a reply, in order.
+pub(super) fn texts(reply: &Reply) -> Vec<String> {
+    let mut texts = Vec::new();
+    collect(reply, &mut texts);
+    texts
 }
 
 /// Whether a reply is the page of a scan: a cursor and its elements.
@@ -85,7 +116,7 @@ fn last(reply: &Reply) -> &Reply {
 /// All texts of a reply, in their order.
 fn collect(reply: &Reply, texts: &mut Vec<String>) {
     match reply {
-        Reply::Array(items) | Reply::Set(items) => {
+        Reply::Array(items) | Reply::Set(items) | Reply::Push(items) => {
             items.iter().for_each(|item| collect(item, texts));
         }
         Reply::Map(pairs) | Reply::Table(pairs) | Reply::Pairs(pairs) => {

@@ -2,8 +2,8 @@
 //!
 //! The problem: "OK" says that one node has a write, and a person wants to know who has it now. The
 //! idea: what a write should have left behind is known from its command and its reply; the
-//! keyspaces of the moment say who has that. Only the newest acknowledged write of a key can be
-//! looked for, as every later one replaces it. Of commands whose effect depends on what was there
+//! keyspaces of the moment say who has that. A write that a later one has replaced counts as lost if
+//! it never reached the master that acknowledged the later one (`lineage`). Of commands whose effect depends on what was there
 //! before, such as APPEND, of values that expire, and of keys that a workload writes as well,
 //! nothing is claimed but the answer.
 
@@ -12,14 +12,17 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
+use super::glimpse::quoted;
+use super::lineage;
 use super::names::Names;
 use super::slot_map::owner_in;
-use super::stage::{Stage, Truth};
+use super::stage::{RoleOnStage, Stage, Truth};
 use crate::data::{Keyspace, Reply, row};
+use crate::node::Fact;
 use crate::words::{ActorId, Span, Time, quote_arg, slot_of_key};
 use crate::world::World;
 use crate::world::client::{ClientNote, Then};
-use crate::world::event::{Event, EventKind};
+use crate::world::event::{Event, EventKind, Life};
 use crate::world::heirs::Member;
 use crate::world::step::Port;
 use crate::world::trace::Trace;
@@ -73,13 +76,18 @@ struct Asked {
 enum Answer {
     Open,
     Lost,
-    Given { by: u16, reply: Reply },
+    /// `position` is that of the client's note.
+    Given {
+        by: u16,
+        reply: Reply,
+        position: usize,
+    },
 }
 
 /// The writes of all clients among the first `until` events, oldest first.
 pub fn own_writes(world: &World, trace: &Trace, stage: &Stage, until: usize) -> Vec<OwnWrite> {
     let names = Names::of(world);
-    let asked = asked(trace, until);
+    let asked = asked(trace, trace.start()..until.min(trace.len()));
     let newest = newest(&asked);
     let first = asked.len().saturating_sub(OWN_MAX);
     let told = |(index, write): (usize, &Asked)| OwnWrite {
@@ -88,9 +96,40 @@ pub fn own_writes(world: &World, trace: &Trace, stage: &Stage, until: usize) -> 
         client: names.actor(write.client).to_owned(),
         command: write.args.iter().map(|arg| quote_arg(arg)).collect::<Vec<_>>().join(" "),
         key: quote_arg(&write.key),
-        fate: fate(world, stage, write, newest.get(&write.key) == Some(&index)),
+        fate: fate((world, trace), stage, &asked[index..], newest.get(&write.key) == Some(&index)),
     };
     asked.iter().enumerate().skip(first).map(told).collect()
+}
+
+/// An acknowledged string that the cluster has lost.
+pub(super) struct LostWrite {
+    pub key: Bytes,
+    /// The node that acknowledged it.
+    pub by: u16,
+    pub bytes: Bytes,
+    /// The same, as a key's chip shows it.
+    pub value: String,
+}
+
+/// The lost writes among the notes of clients at these positions.
+pub(super) fn lost_writes(
+    world: &World,
+    trace: &Trace,
+    stage: &Stage,
+    positions: impl Iterator<Item = usize>,
+) -> Vec<LostWrite> {
+    let asked = asked(trace, positions);
+    let newest = newest(&asked);
+    let lost = |(index, write): (usize, &Asked)| {
+        let Answer::Given { reply, .. } = &write.answer else { return None };
+        let bytes = left_behind(write, reply)??;
+        let is_newest = newest.get(&write.key) == Some(&index);
+        let Fate::Lost { by, .. } = fate((world, trace), stage, &asked[index..], is_newest) else {
+            return None;
+        };
+        Some(LostWrite { key: write.key.clone(), by, value: quoted(&bytes), bytes })
+    };
+    asked.iter().enumerate().skip(asked.len().saturating_sub(OWN_MAX)).filter_map(lost).collect()
 }
 
 /// The newest acknowledged write of each key. A node that was told to flush has none any more.
@@ -107,10 +146,10 @@ fn newest(asked: &[Asked]) -> BTreeMap<Bytes, usize> {
 }
 
 /// Reads the notes of clients: a command that was sent on counts once, as it was asked last.
-fn asked(trace: &Trace, until: usize) -> Vec<Asked> {
+fn asked(trace: &Trace, positions: impl Iterator<Item = usize>) -> Vec<Asked> {
     let mut writes: Vec<Asked> = Vec::new();
     let mut open: BTreeMap<ActorId, usize> = BTreeMap::default();
-    for position in trace.start()..until.min(trace.len()) {
+    for position in positions {
         let Some(event) = trace.get(position) else { continue };
         let EventKind::Client(note) = &event.kind else { continue };
         let client = event.id.owner;
@@ -132,7 +171,7 @@ fn asked(trace: &Trace, until: usize) -> Vec<Asked> {
             ClientNote::Answered { node, reply, .. } => {
                 if let Some(index) = open.remove(&client) {
                     let (by, reply) = (node.port(), reply.clone());
-                    writes[index].answer = Answer::Given { by, reply };
+                    writes[index].answer = Answer::Given { by, reply, position };
                 }
             }
             ClientNote::Failed { then: Then::GivesUp, .. } => {
@@ -156,7 +195,7 @@ fn write_of(event: &Event, position: usize, args: &[Bytes]) -> Option<Asked> {
 /// Who acknowledged a write.
 fn acknowledged(write: &Asked) -> Option<u16> {
     match &write.answer {
-        Answer::Given { by, reply } if !is_refusal(write, reply) => Some(*by),
+        Answer::Given { by, reply, .. } if !is_refusal(write, reply) => Some(*by),
         _ => None,
     }
 }
@@ -180,11 +219,18 @@ fn has_get(write: &Asked) -> bool {
     write.args.iter().skip(3).any(|arg| arg.eq_ignore_ascii_case(b"get"))
 }
 
-fn fate(world: &World, stage: &Stage, write: &Asked, is_newest: bool) -> Fate {
+/// The fate of the first of `writes`; the others came after it.
+fn fate(
+    (world, trace): (&World, &Trace),
+    stage: &Stage,
+    writes: &[Asked],
+    is_newest: bool,
+) -> Fate {
+    let write = &writes[0];
     let (by, reply) = match &write.answer {
         Answer::Open => return Fate::Open,
         Answer::Lost => return Fate::Unanswered,
-        Answer::Given { by, reply } => (*by, reply),
+        Answer::Given { by, reply, .. } => (*by, reply),
     };
     if is_refusal(write, reply) {
         return Fate::Refused(match reply {
@@ -193,12 +239,18 @@ fn fate(world: &World, stage: &Stage, write: &Asked, is_newest: bool) -> Fate {
         });
     }
     if !is_newest {
-        return Fate::Replaced { by };
+        return match missed_by_successor(world, trace, writes) {
+            Some(successor) => Fate::Lost { by, owner: Some(successor), copies: Vec::new() },
+            None => Fate::Replaced { by },
+        };
     }
     let is_shared = world.workload().is_some() && write.key.starts_with(b"key:");
     let expected = left_behind(write, reply).filter(|_| !is_shared);
     let Some(expected) = expected else { return Fate::Acknowledged { by } };
-    let owner = owner_in(&stage.ring, slot_of_key(&write.key));
+    let owner = match stage.ring.is_empty() {
+        true => Some(master_of(stage, by)),
+        false => owner_in(&stage.ring, slot_of_key(&write.key)),
+    };
     let is_running = |port: u16| {
         let mut nodes = stage.nodes.iter();
         nodes.any(|node| node.port == port && node.truth != Truth::Gone)
@@ -220,8 +272,60 @@ fn fate(world: &World, stage: &Stage, write: &Asked, is_newest: bool) -> Fate {
             let copies = copies.into_iter().filter(|&port| port != keeper).collect();
             Fate::Kept { owner: keeper, copies }
         }
+        None if is_explained(world, trace, write, by) => Fate::Acknowledged { by },
         None => Fate::Lost { by, owner, copies },
     }
+}
+
+/// Without a cluster, the master of the node that acknowledged a write.
+fn master_of(stage: &Stage, port: u16) -> u16 {
+    match stage.nodes.iter().find(|node| node.port == port).map(|node| node.role) {
+        Some(RoleOnStage::Replica { of: Some(master) }) => master,
+        _ => port,
+    }
+}
+
+/// Whether something other than a loss can have changed the key: the node that acknowledged the
+/// write has evicted keys, or has neither stopped nor lost its role or the slot since.
+fn is_explained(world: &World, trace: &Trace, write: &Asked, by: u16) -> bool {
+    let actor = Port::new(by).and_then(|port| world.find(port));
+    let Some((actor, server)) = actor.and_then(|it| Some((it, world.server(it)?))) else {
+        return false;
+    };
+    let is_upset = |event: &Event| match &event.kind {
+        EventKind::Life(life) => {
+            event.id.owner == actor && !matches!(life, Life::Paused | Life::Resumed)
+        }
+        EventKind::Fact(fact) => matches!(
+            **fact,
+            Fact::BecameMaster { .. }
+                | Fact::Reassigned { .. }
+                | Fact::KeysDropped { .. }
+                | Fact::SlotGiven { .. }
+                | Fact::SlotsMoved { .. }
+        ),
+        _ => false,
+    };
+    let since = trace.from(write.position).take_while(|event| event.at <= world.now());
+    let is_owner = server.node.is_master() && !is_outdated(world, by, &write.key);
+    server.node.gauges().evicted_keys > 0 || is_owner && !since.into_iter().any(is_upset)
+}
+
+/// Whether another master claims the key's slot with a greater epoch.
+fn is_outdated(world: &World, port: u16, key: &[u8]) -> bool {
+    let claims = world.servers().filter(|(.., it)| it.node.own_slots().contains(slot_of_key(key)));
+    claims.max_by_key(|(.., it)| it.node.config_epoch()).is_some_and(|it| it.1.number() != port)
+}
+
+/// The master that acknowledged the next write of the key, if it never had the first of `writes`.
+fn missed_by_successor(world: &World, trace: &Trace, writes: &[Asked]) -> Option<u16> {
+    let (write, later) = writes.split_first()?;
+    let Answer::Given { by, position, .. } = write.answer else { return None };
+    let next = later.iter().find(|it| it.key == write.key && acknowledged(it).is_some())?;
+    let successor = acknowledged(next).filter(|&port| port != by)?;
+    let actor = |port| world.find(Port::new(port)?);
+    lineage::missed(trace, position..next.position, actor(by)?, actor(successor)?)
+        .then_some(successor)
 }
 
 /// A node that may come to own the slot and has this value. A replica counts only if its master
@@ -252,12 +356,18 @@ fn value<'a>(keyspace: &'a Keyspace, key: &[u8]) -> Option<&'a Bytes> {
     keyspace.get_stored(key)?.text()
 }
 
+fn is_condition(option: &[u8]) -> bool {
+    option.eq_ignore_ascii_case(b"nx") || option.eq_ignore_ascii_case(b"xx")
+}
+
 /// What stands at the key after the write: `Some(None)` is no value; nothing if it cannot be told.
 fn left_behind(write: &Asked, reply: &Reply) -> Option<Option<Bytes>> {
     let name = String::from_utf8_lossy(&write.args[0]).to_ascii_lowercase();
     let arg = |index: usize| write.args.get(index).cloned();
     match (name.as_str(), reply) {
-        ("set", Reply::Simple(_)) if write.args.len() == 3 => arg(2).map(Some),
+        ("set", Reply::Simple(_)) if write.args.iter().skip(3).all(|it| is_condition(it)) => {
+            arg(2).map(Some)
+        }
         ("setnx" | "getset" | "mset" | "msetnx", _) if write.args.len() == 3 => arg(2).map(Some),
         ("incr" | "incrby" | "decr" | "decrby", Reply::Integer(now)) => {
             Some(Some(Bytes::from(now.to_string())))

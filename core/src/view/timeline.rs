@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::events;
 use super::names::Names;
+use super::scene::Journal;
 use super::sentence::Sentence;
 use crate::data::Flags;
 use crate::node::{self, Fact, Reassignment, Signal};
@@ -87,7 +88,7 @@ impl Moment {
         Moment::Odown,
     ];
 
-    /// The letter by which it is marked.
+    /// A one-letter mark, for terminals.
     pub const fn letter(self) -> &'static str {
         match self {
             Moment::Step => "K",
@@ -105,6 +106,28 @@ impl Moment {
             Moment::TwoMasters => "2",
             Moment::Stale => "S",
             Moment::LockedTwice => "T",
+        }
+    }
+
+    /// The words by which the timeline marks it.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Moment::Step => "step",
+            Moment::Pfail => "PFAIL",
+            Moment::Fail => "FAIL",
+            Moment::Sdown => "SDOWN",
+            Moment::Odown => "ODOWN",
+            Moment::Down => "cluster down",
+            Moment::Up => "cluster up",
+            Moment::Scheduled => "delay",
+            Moment::Handover => "handover",
+            Moment::Election => "election",
+            Moment::Refused => "no vote",
+            Moment::Won => "new master",
+            Moment::Lost => "write lost",
+            Moment::TwoMasters => "two masters",
+            Moment::Stale => "stale read",
+            Moment::LockedTwice => "lock held twice",
         }
     }
 
@@ -204,6 +227,9 @@ pub struct Moments {
     story: Vec<usize>,
     /// The kinds of fact since the last fault.
     told: Vec<(Discriminant<Fact>, Option<Signal>)>,
+    /// The positions of the steps that send a command.
+    commands: Vec<usize>,
+    journal: Journal,
     /// How far the trace was read.
     read: usize,
 }
@@ -216,6 +242,8 @@ impl Moments {
         self.found.drain(..forgotten);
         self.forgotten += forgotten;
         self.story.drain(..self.story.partition_point(|&at| at < start));
+        self.commands.drain(..self.commands.partition_point(|&at| at < start));
+        self.journal.trim(start);
         for position in self.read.max(trace.start())..trace.len() {
             if let Some(event) = trace.get(position) {
                 self.take(position, event);
@@ -225,6 +253,10 @@ impl Moments {
     }
 
     fn take(&mut self, position: usize, event: &Event) {
+        self.journal.add(position, event);
+        if matches!(&event.kind, EventKind::Step(step) if matches!(**step, Step::Command { .. })) {
+            self.commands.push(position);
+        }
         let moment = Moment::of(event);
         if moment == Some(Moment::Step) {
             self.seen.clear();
@@ -253,7 +285,10 @@ impl Moments {
         }
         !is_told
             || signal == Some(Signal::Vote)
-            || matches!(**fact, Fact::VoteGranted { .. } | Fact::Reassigned { .. })
+            || matches!(
+                **fact,
+                Fact::VoteGranted { .. } | Fact::VoteReceived { .. } | Fact::Reassigned { .. }
+            )
     }
 
     /// All moments, oldest first, with their positions: once per kind per fault.
@@ -264,6 +299,15 @@ impl Moments {
     /// How many moments there were, those included that the trace has forgotten.
     pub fn count(&self) -> usize {
         self.forgotten + self.found.len()
+    }
+
+    /// The positions of the steps that send a command, oldest first.
+    pub fn commands(&self) -> &[usize] {
+        &self.commands
+    }
+
+    pub(super) fn journal(&self) -> &Journal {
+        &self.journal
     }
 
     pub fn is_moment(&self, position: usize) -> bool {

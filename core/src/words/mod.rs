@@ -6,6 +6,7 @@ mod dice;
 mod digest;
 mod document;
 mod id;
+mod layer;
 mod quote;
 mod slot;
 mod text;
@@ -21,6 +22,7 @@ pub use dice::Dice;
 pub use digest::Digest;
 pub use document::{Document, Form, Unreadable};
 pub use id::{ActorId, Addr, ConnId, EventId, NodeId};
+pub use layer::{Layer, Layers};
 pub use quote::{
     QuoteError, QuoteProblem, Word, push_quoted, quote_arg, split_args, split_bytes, split_words,
 };

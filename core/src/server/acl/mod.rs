@@ -112,6 +112,11 @@ impl Acl {
         self.users.get(&Bytes::copy_from_slice(name)).map(|user| &**user)
     }
 
+    /// The names of all users but `default`.
+    pub(super) fn added_users(&self) -> impl Iterator<Item = &Bytes> {
+        self.users.keys().filter(|name| **name != DEFAULT_USER)
+    }
+
     fn default_user(&self) -> &User {
         self.user(&DEFAULT_USER).expect("it cannot be deleted")
     }

@@ -1,0 +1,44 @@
+//! The disk layer: the RDB snapshot, the append-only file and nodes.conf.
+
+use serde::{Deserialize, Serialize};
+
+use super::Subject;
+use super::keys::Followed;
+use crate::data::Keyspace;
+use crate::view::glimpse::summary;
+use crate::words::quote_arg;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Disk {
+    pub snapshot: File,
+    /// `None` if `appendonly` is off.
+    pub append_only: Option<File>,
+    /// How many nodes are in nodes.conf; `None` outside of a cluster.
+    pub known_nodes: Option<u64>,
+}
+
+/// The contents of a data file.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct File {
+    pub keys: u64,
+    /// The most relevant key, and its value.
+    pub sample: Option<(String, String)>,
+}
+
+pub(super) fn of(followed: &Followed, subject: &Subject) -> Disk {
+    let file = |keyspace: &Keyspace| {
+        let mut keys = followed.keys.iter().chain(keyspace.names());
+        let sample = keys.find_map(|key| Some((quote_arg(key), summary(keyspace, key)?)));
+        File { keys: keyspace.len() as u64, sample }
+    };
+    let node = &subject.server.node;
+    let known_nodes = || {
+        let text = node.durable().text();
+        text.lines().filter(|line| !line.starts_with("vars ")).count() as u64
+    };
+    Disk {
+        snapshot: file(&subject.gauges.snapshot),
+        append_only: subject.gauges.appended.as_ref().map(file),
+        known_nodes: (!node.is_alone()).then(known_nodes),
+    }
+}

@@ -1,0 +1,146 @@
+//! The scene: what the layers of the stage show at one moment.
+//!
+//! [`Stage`] has the nodes, their roles and their slots. The scene adds one view per layer. Each
+//! reads the world at the shown moment and the recent events before it; none changes anything.
+
+mod channels;
+mod clients;
+mod disk;
+mod history;
+mod journal;
+mod keys;
+mod memory;
+mod messages;
+mod opinions;
+mod replication;
+mod shards;
+#[cfg(test)]
+mod tests;
+
+use serde::{Deserialize, Serialize};
+
+pub use channels::{Channels, ConsumerGroup};
+pub use clients::{Access, ClientCard, ClientRole, HeldLock, LocalCopy};
+pub use disk::{Disk, File};
+pub(super) use journal::Journal;
+pub use keys::{KeyChip, KeyFocus, KeyState, Keys, OpenSlot};
+pub use memory::Memory;
+pub use messages::{Message, MessageKind, Party};
+pub use opinions::{Candidacy, Opinions, Vote};
+pub use replication::{Link, Replication, Resync};
+
+use super::stage::Ports;
+use super::{Moments, Stage};
+use crate::node::Gauges;
+use crate::world::World;
+use crate::world::actor::Server;
+use crate::world::trace::Trace;
+use history::History;
+
+/// All layers at one moment.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Scene {
+    /// Each node's port with its shard. A shard is named by the port of its first master, and keeps
+    /// that name through failovers.
+    pub shards: Vec<(u16, u16)>,
+    /// Empty above [`DETAILED_NODES_MAX`] nodes. Seen by one node, only that node.
+    pub nodes: Vec<NodeScene>,
+    pub clients: Vec<ClientCard>,
+    /// The messages that led to the shown event, oldest first.
+    pub messages: Vec<Message>,
+    /// The keys of the shown command.
+    pub focus: Vec<KeyFocus>,
+}
+
+/// The layers of one node.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct NodeScene {
+    pub port: u16,
+    pub keys: Keys,
+    pub access: Access,
+    pub opinions: Opinions,
+    pub replication: Replication,
+    pub disk: Disk,
+    pub memory: Memory,
+    pub channels: Channels,
+}
+
+/// Larger clusters have no room for the layers of each node.
+pub const DETAILED_NODES_MAX: usize = 12;
+
+/// What every layer reads.
+struct Context<'a> {
+    world: &'a World,
+    stage: &'a Stage,
+    ports: Ports,
+    history: History<'a>,
+}
+
+/// The node that a layer describes.
+struct Subject<'a> {
+    port: u16,
+    server: &'a Server,
+    gauges: Gauges,
+}
+
+impl Scene {
+    pub fn node(&self, port: u16) -> Option<&NodeScene> {
+        self.nodes.iter().find(|node| node.port == port)
+    }
+}
+
+/// The scene after the first `until` events. `world` must be at the time of that moment; `follow`
+/// names keys to show before all others.
+pub fn scene(
+    (world, trace): (&World, &Trace),
+    moments: &Moments,
+    stage: &Stage,
+    until: usize,
+    follow: &[String],
+) -> Scene {
+    let history = History::of(world, trace, moments.journal(), until);
+    let context = Context { world, stage, ports: Ports::of(world), history };
+    let messages = messages::of(&context);
+    Scene {
+        shards: shards::of(&context, moments.journal()),
+        nodes: nodes(&context, follow),
+        clients: clients::of(&context),
+        focus: keys::focus(&context),
+        messages,
+    }
+}
+
+fn nodes(context: &Context, follow: &[String]) -> Vec<NodeScene> {
+    if context.stage.nodes.len() > DETAILED_NODES_MAX {
+        return Vec::new();
+    }
+    let followed = keys::Followed::of(context, follow);
+    let is_seen = |port: u16| context.stage.seen_by.is_none_or(|viewer| viewer == port);
+    let servers = context.world.servers().filter(|(_, port, _)| is_seen(port.number()));
+    let node = |(_, port, server): (_, crate::world::step::Port, &Server)| {
+        let subject = Subject { port: port.number(), server, gauges: server.node.gauges() };
+        let keys = keys::of(context, &followed, &subject);
+        NodeScene {
+            port: subject.port,
+            access: clients::access(&subject),
+            opinions: opinions::of(context, &subject),
+            replication: replication::of(context, &subject),
+            disk: disk::of(&followed, &subject),
+            memory: memory::of(&subject),
+            channels: channels::of(&followed, &subject),
+            keys,
+        }
+    };
+    servers.map(node).collect()
+}
+
+impl<'a> Context<'a> {
+    fn server(&self, port: u16) -> Option<&'a Server> {
+        let mut servers = self.world.servers();
+        servers.find(|(_, known, _)| known.number() == port).map(|(.., server)| server)
+    }
+
+    fn port_of(&self, actor: crate::words::ActorId) -> Option<u16> {
+        self.world.servers().find(|(known, ..)| *known == actor).map(|(_, port, _)| port.number())
+    }
+}

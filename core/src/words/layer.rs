@@ -1,0 +1,76 @@
+//! The layers of the stage: the aspects of a run that can be shown or hidden.
+
+use serde::{Deserialize, Serialize};
+
+/// One aspect of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Layer {
+    Keys,
+    Clients,
+    /// Cluster bus messages, and which nodes know each other.
+    Messages,
+    /// Failure detection and elections.
+    Opinions,
+    Replication,
+    Disk,
+    Memory,
+    /// Pub/Sub subscriptions and the consumer groups of streams.
+    Channels,
+}
+
+impl Layer {
+    pub const ALL: [Layer; 8] = [
+        Layer::Keys,
+        Layer::Clients,
+        Layer::Messages,
+        Layer::Opinions,
+        Layer::Replication,
+        Layer::Disk,
+        Layer::Memory,
+        Layer::Channels,
+    ];
+
+    /// The name in a lesson's front matter.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Layer::Keys => "keys",
+            Layer::Clients => "clients",
+            Layer::Messages => "messages",
+            Layer::Opinions => "opinions",
+            Layer::Replication => "replication",
+            Layer::Disk => "disk",
+            Layer::Memory => "memory",
+            Layer::Channels => "channels",
+        }
+    }
+
+    /// The layer with this name, in any letter case.
+    pub fn named(name: &str) -> Option<Layer> {
+        Layer::ALL.into_iter().find(|layer| layer.name().eq_ignore_ascii_case(name))
+    }
+}
+
+/// A set of layers.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Layers(u8);
+
+impl Layers {
+    pub const fn has(self, layer: Layer) -> bool {
+        self.0 & (1 << layer as u8) != 0
+    }
+
+    #[must_use]
+    pub const fn toggled(self, layer: Layer) -> Layers {
+        Layers(self.0 ^ (1 << layer as u8))
+    }
+
+    pub fn iter(self) -> impl Iterator<Item = Layer> {
+        Layer::ALL.into_iter().filter(move |&layer| self.has(layer))
+    }
+}
+
+impl FromIterator<Layer> for Layers {
+    fn from_iter<I: IntoIterator<Item = Layer>>(layers: I) -> Layers {
+        Layers(layers.into_iter().fold(0, |bits, layer| bits | (1 << layer as u8)))
+    }
+}
