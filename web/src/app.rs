@@ -4,6 +4,8 @@
 //! can be read by itself. There are two labs, one for each of the page's [`Worlds`]; the parts are
 //! given that of the world which is shown, and know nothing of the other one.
 
+use std::rc::Rc;
+
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -13,18 +15,21 @@ use crate::components::dock::Dock;
 use crate::components::header::Header;
 use crate::components::keys::Keys;
 use crate::components::lesson::LessonColumn;
+use crate::components::mention::{Palette, use_palette, use_pointing};
 use crate::components::notice::Notice;
 use crate::components::says::Says;
 use crate::components::served::ServedColumn;
 use crate::components::share::Share;
-use crate::components::stage::{StagePanel, signs};
+use crate::components::stage::StagePanel;
 use crate::components::terminal::Terminal;
 use crate::components::timeline::Timeline;
+use crate::course::{Entry, use_course};
 use crate::files::use_dropped_files;
 use crate::hooks::{use_keys, use_motion, use_patience, use_title};
-use crate::lab::Ask;
+use crate::lab::{Ask, Pause};
 use crate::model::{Action, Model, Sheet, Trouble};
 use crate::places::{use_address, use_progress};
+use crate::reveal::is_setup;
 use crate::watching::use_watching;
 use crate::worlds::{Offer, World, Worlds, use_world};
 use crate::written::use_written_lesson;
@@ -60,6 +65,9 @@ pub fn App(props: &Props) -> Html {
     };
     use_motion(model, asker);
     use_keys(model, asker);
+    use_pointing();
+    let course = use_course(&here.lessons);
+    let palette = use_palette(model.lesson.as_ref(), model.shown.as_deref());
 
     let class = classes!(
         "lab",
@@ -85,7 +93,9 @@ pub fn App(props: &Props) -> Html {
         { notice }
         <div {class}>
             <ContextProvider<Asker> context={asker.clone()} key={worlds.shown.name()}>
-                { parts(model, &here, &worlds, props.intro.clone()) }
+                <ContextProvider<Palette> context={palette}>
+                    { parts(model, &here, &worlds, course, props.intro.clone()) }
+                </ContextProvider<Palette>>
             </ContextProvider<Asker>>
             { terminal(World::Page, &here, &page) }
             { terminal(World::Served, &there, &server) }
@@ -95,13 +105,19 @@ pub fn App(props: &Props) -> Html {
 }
 
 /// All parts but the terminals, of the world that is shown.
-fn parts(model: &Model, here: &Model, worlds: &Worlds, intro: Option<Element>) -> Html {
+fn parts(
+    model: &Model,
+    here: &Model,
+    worlds: &Worlds,
+    course: Rc<Vec<Entry>>,
+    intro: Option<Element>,
+) -> Html {
     let shown = model.shown.as_ref();
+    let revealed = model.revealed();
     let column = match worlds.shown {
         World::Page => html! {
             <LessonColumn lesson={model.lesson.clone()} place={model.key.clone()}
-                lessons={model.lessons.clone()} state={shown.map(|it| it.lesson.clone())}
-                behind={model.behind()}
+                course={course.clone()} revealed={revealed.clone()} picked={model.picked}
                 trouble={model.trouble.clone()} arrival={model.arrival.clone()}
                 is_presenting={model.desk.is_presenting} {intro} />
         },
@@ -112,26 +128,26 @@ fn parts(model: &Model, here: &Model, worlds: &Worlds, intro: Option<Element>) -
     };
     html! {
         <>
-            <Header lesson={model.lesson.clone()} lessons={here.lessons.clone()}
+            <Header lesson={model.lesson.clone()} {course}
                 open={here.key.clone()} arrival={here.arrival.clone()}
-                block={shown.map(|shown| shown.lesson.block)}
-                engine={model.engine.clone()} shown={model.shown.clone()}
+                block={revealed.map(|it| it.state.block)}
+                engine={model.engine.clone()} elapsed={shown.map(|it| it.elapsed)}
                 worlds={worlds.clone()} />
             { column }
             <StagePanel shown={model.shown.clone()} lesson={model.lesson.clone()}
                 motion={model.motion} pace={model.pace} ringed={model.desk.ringed.clone()}
+                layers={model.layers} question={model.question()}
                 redirects={model.redirects.clone()} />
             <Dock tab={model.desk.tab} shown={model.shown.clone()} why={model.why.clone()}
                 masters={model.lesson.as_ref().map_or(1, |it| it.front.cluster.masters)}
                 ringed={model.desk.ringed.clone()} />
-            <Timeline shown={model.shown.clone()} motion={model.motion} pace={model.pace}
-                far_end={model.far_end} />
-            <Says now={shown.and_then(|shown| shown.now.clone())}
+            <Says shown={model.shown.clone()}
                 note={model.note.clone()} trouble={said_trouble(model)}
                 is_busy={model.is_busy} forming={model.forming.clone()} />
+            <Timeline shown={model.shown.clone()} motion={model.motion}
+                far_end={model.far_end} />
             if model.desk.sheet == Some(Sheet::Share) { <Share /> }
             if model.desk.sheet == Some(Sheet::Course) { <Course lessons={here.lessons.clone()} /> }
-            if model.desk.sheet == Some(Sheet::Signs) { { signs() } }
             if model.desk.sheet == Some(Sheet::Keys) {
                 <Keys shown={model.shown.clone()} pace={model.pace} />
             }
@@ -158,17 +174,24 @@ fn use_first_questions(asker: &Asker, notice: Option<&'static str>) {
     });
 }
 
-/// Goes on by itself past text and pointers: once for each block, whatever else is answered
-/// meanwhile.
+/// Passes text, pointers and set-up without a press, once the stage has caught up.
 #[hook]
 fn use_reading(model: &UseReducerHandle<Model>, asker: &Asker) {
-    let file = model.lesson.as_ref().map(|lesson| lesson.file.clone());
-    let block = model.shown.as_ref().map(|shown| shown.lesson.block);
-    let can_read_on = model.shown.as_ref().is_some_and(|shown| shown.lesson.can_read_on());
+    let open = model.lesson.as_ref().zip(model.shown.as_ref()).filter(|_| model.hold.is_none());
+    let ask = open.and_then(|(lesson, shown)| {
+        let (state, block) = (&shown.lesson, shown.lesson.block);
+        let is_setup =
+            state.pause == Pause::Waiting && lesson.blocks.get(block).is_some_and(is_setup);
+        let ask = state.can_read_on().then_some(Ask::Continue);
+        Some((lesson.file.clone(), block, ask.or(is_setup.then_some(Ask::RunBlock { block }))?))
+    });
     let asker = asker.clone();
-    use_effect_with((file, block, can_read_on), move |&(_, _, can_read_on)| {
-        if can_read_on {
-            asker.act(Ask::Continue);
+    use_effect_with(ask, move |ask| {
+        match ask {
+            // Reading moves nothing on the stage, not even one that a link has opened in the past.
+            Some((.., Ask::Continue)) => asker.play(Ask::Continue),
+            Some((.., ask)) => asker.act(ask.clone()),
+            None => {}
         }
     });
 }

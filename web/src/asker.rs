@@ -6,6 +6,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use hashslot_core::words::Span;
 use yew::prelude::*;
 
 use crate::carrier::{Carrier, Fate};
@@ -36,6 +37,8 @@ struct Kept {
     address: Option<String>,
     /// Whether the person was told that their place cannot be kept.
     is_warned: bool,
+    /// Whether the stage is playing.
+    is_playing: bool,
 }
 
 /// How one comes to an address.
@@ -92,8 +95,22 @@ impl Asker {
         self.act_then(ask, |_| ());
     }
 
-    /// Does a line of the learner's own; what it printed goes to `on_printed`, also a refusal.
+    /// Continues the lesson from where it stands, even if the learner has rewound the stage.
+    pub fn act_in_lesson(&self, ask: Ask) {
+        self.fetch(Ask::CatchUp, drop);
+        self.act(ask);
+    }
+
+    pub fn set_playing(&self, is_playing: bool) {
+        self.kept.borrow_mut().is_playing = is_playing;
+    }
+
+    /// The same as [`Asker::act`], and passes the answer to `on_answer`. A line acts at the shown
+    /// moment; while the stage plays, it acts after all that is being played.
     pub fn act_then(&self, ask: Ask, on_answer: impl FnOnce(&Answer) + 'static) {
+        if self.kept.borrow().is_playing && matches!(ask, Ask::Do { .. }) {
+            self.fetch(Ask::Seek { elapsed: Span::MAX }, drop);
+        }
         let model = self.model.clone();
         self.carrier.send(ask, move |answer| {
             on_answer(&answer);

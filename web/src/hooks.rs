@@ -3,6 +3,7 @@
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::{Interval, Timeout};
 use gloo::utils::{document, window};
+use hashslot_core::view::scene::MessageKind;
 use hashslot_core::view::{Direction, Filter};
 use hashslot_core::words::Span;
 use wasm_bindgen::JsCast;
@@ -11,16 +12,14 @@ use yew::prelude::*;
 
 use crate::asker::Asker;
 use crate::components::header::close_menu;
-use crate::lab::Ask;
+use crate::lab::{Ask, Shown};
 use crate::model::{Action, Model, Motion, Pace, Sheet, Tab};
 use crate::moves::Move;
 
-/// How long each event is shown in the story's pace, and how much longer after a silence: five
-/// seconds in which only heartbeats went take no longer than a breath.
-const STORY_MS: u32 = 600;
-const SILENCE_MS: u32 = 200;
-const SILENCE: Span = Span::from_secs(1);
-
+/// For how long an event is shown, in ms: a command on its way, any other event, and a decision.
+const COMMAND_MS: u32 = 600;
+const EVENT_MS: u32 = 900;
+const DECISION_MS: u32 = 1_500;
 /// How often the picture moves in a steady pace.
 const TICK_MS: u32 = 100;
 
@@ -58,14 +57,18 @@ pub fn use_patience(asker: &Asker) {
 #[hook]
 pub fn use_motion(model: &UseReducerHandle<Model>, asker: &Asker) {
     let pace = model.pace;
-    let deps = (model.motion, pace, model.shown.clone(), asker.clone());
-    use_effect_with(deps, move |(motion, pace, shown, asker)| {
+    asker.set_playing(model.motion != Motion::Still);
+    let deps = (model.motion, pace, model.shown.clone(), asker.clone(), model.is_following);
+    use_effect_with(deps, move |(motion, pace, shown, asker, is_following)| {
         let asker = asker.clone();
-        let silence = shown.as_ref().and_then(|shown| shown.passed).unwrap_or(Span::ZERO);
-        let next = Ask::Step { direction: Direction::Forward, filter: Filter::Story };
+        let step = Ask::Step { direction: Direction::Forward, filter: Filter::Story };
+        let next = if *is_following { Ask::Advance } else { step };
+        let has_horizon =
+            *is_following && shown.as_ref().is_some_and(|it| it.lesson.horizon.is_some());
         let (pause_ms, ask) = match pace {
-            Pace::Story | Pace::Film if silence > SILENCE => (STORY_MS + SILENCE_MS, next),
-            Pace::Story | Pace::Film => (STORY_MS, next),
+            Pace::Story | Pace::Film => (shown.as_deref().map_or(0, dwell_ms), next),
+            // A steady pace would run past the horizon.
+            Pace::Steady(_) if has_horizon => (COMMAND_MS, next),
             Pace::Steady(rate) => {
                 let micros = rate * f64::from(TICK_MS) * 1000.0;
                 (TICK_MS, Ask::Pass { span: Span::from_micros(micros as u64) })
@@ -79,6 +82,16 @@ pub fn use_motion(model: &UseReducerHandle<Model>, asker: &Asker) {
         let timeout = pause_ms.map(|pause| Timeout::new(pause, move || asker.play(ask)));
         move || drop(timeout)
     });
+}
+
+fn dwell_ms(shown: &Shown) -> u32 {
+    let position = shown.now.as_ref().map(|told| told.position);
+    match shown.scene.messages.last().map(|message| message.kind) {
+        Some(MessageKind::Vote | MessageKind::Redirect | MessageKind::Error) => DECISION_MS,
+        _ if shown.marks.iter().any(|mark| Some(mark.position) == position) => DECISION_MS,
+        Some(MessageKind::Command) => COMMAND_MS,
+        _ => EVENT_MS,
+    }
 }
 
 /// The keys of the page: space, `.` and `,`, `>` and `<`, Home; the terminal, the sheets, and
@@ -108,8 +121,12 @@ pub fn use_keys(model: &UseReducerHandle<Model>, asker: &Asker) {
                 if is_for_text(event) {
                     return;
                 }
-                if is_presenting && turn_page(event) {
+                if is_presenting && event.key() == "PageDown" {
                     event.prevent_default();
+                    press_primary();
+                } else if is_presenting && event.key() == "PageUp" {
+                    event.prevent_default();
+                    Move::Step(Direction::Back, Filter::Moments).make(&asker, shown.as_deref());
                 } else if let Some(wanted) = move_of(event, is_still) {
                     event.prevent_default();
                     wanted.make(&asker, shown.as_deref());
@@ -136,18 +153,12 @@ fn move_of(event: &KeyboardEvent, is_still: bool) -> Option<Move> {
     }
 }
 
-/// The keys of a clicker: on with the lesson, and back. Whether it was one.
-fn turn_page(event: &KeyboardEvent) -> bool {
-    let selector = match event.key().as_str() {
-        "PageDown" => "button#primary",
-        "PageUp" => "#previous-moment",
-        _ => return false,
-    };
-    let button = document().query_selector(selector).ok().flatten();
+/// What the forward key of a clicker does.
+fn press_primary() {
+    let button = document().query_selector("button#primary").ok().flatten();
     if let Some(button) = button.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
         button.click();
     }
-    true
 }
 
 fn action_of(event: &KeyboardEvent) -> Option<Action> {

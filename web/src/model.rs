@@ -7,10 +7,12 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use hashslot_core::lesson::Sight;
+use hashslot_core::words::Layers;
 use yew::prelude::*;
 
 use crate::carrier::Fate;
-use crate::lab::{Answer, Lesson, Reason, Redirected, Shelved, Shown};
+use crate::lab::{Answer, Lesson, Pause, Reason, Redirected, RunnerAsk, Shelved, Shown};
+use crate::reveal::{Hold, Revealed, is_after_setup};
 use crate::watching::present;
 
 /// Everything that the page draws from.
@@ -26,8 +28,13 @@ pub struct Model {
     /// Where real clients were sent last, oldest first.
     pub redirects: Rc<Vec<Redirected>>,
     pub motion: Motion,
-    /// Whether something else is to be shown as soon as it is there.
-    pub is_looking: bool,
+    /// Whether the playback follows something that the learner has just done. It then makes no stops.
+    pub is_following: bool,
+    pub hold: Option<Hold>,
+    /// The layers that the learner chose for this lesson.
+    pub layers: Option<Layers>,
+    /// The option of the open prediction that was chosen by a click on a node.
+    pub picked: Option<usize>,
     pub pace: Pace,
     pub trouble: Option<Trouble>,
     /// What is to be said once, such as how a link differs from what was shared.
@@ -105,8 +112,6 @@ pub enum Sheet {
     /// Whether to begin the whole course again.
     Course,
     Keys,
-    /// What the signs of the stage mean.
-    Signs,
 }
 
 /// Whether time moves by itself.
@@ -133,7 +138,10 @@ pub enum Pace {
 }
 
 /// Said after a minute in which only heartbeats went.
-const NOTHING_HAPPENS: &str = "Nothing will happen by itself. Kill a node?";
+const NOTHING_HAPPENS: &str = "Nothing will happen by itself. Stop a node?";
+
+/// Said in place of the last event of a set-up.
+const READY: &str = "Everything is set up.";
 
 /// So many redirects are remembered.
 const REDIRECTS_MAX: usize = 8;
@@ -150,6 +158,7 @@ pub enum Trouble {
 }
 
 /// What can happen to the page.
+#[derive(Clone)]
 pub enum Action {
     /// Whoever simulates came or went.
     Met(Fate),
@@ -177,6 +186,9 @@ pub enum Action {
     /// Something must not be missed; nothing when it was read.
     Notice(Option<AttrValue>),
     Ring(Vec<Sight>),
+    ShowLayers(Layers),
+    /// A node was clicked that this option of the open prediction names.
+    Pick(usize),
     /// Closes what lies on top.
     Escape,
 }
@@ -195,15 +207,18 @@ impl Reducible for Model {
             Action::Answered(answer) => model.hear(answer),
             Action::Moved(answer) => {
                 model.why = None;
+                model.picked = None;
+                model.hold = model.hold.or_else(|| model.hold_for(&answer));
                 model.hear(answer);
-                model.set_going();
+                model.follow();
             }
             Action::Watched(answer) => model.see(answer),
+            Action::Play if model.hold.is_some() => model.follow(),
             Action::Play => model.set_going(),
             Action::Pause => model.motion = Motion::Still,
             Action::Look => {
                 model.motion = Motion::Still;
-                model.is_looking = true;
+                model.is_following = false;
             }
             Action::SetPace(pace) => model.pace = pace,
             Action::Say(text) => model.note = Some(text),
@@ -223,6 +238,8 @@ impl Reducible for Model {
             }
             Action::Notice(text) => model.notice = text,
             Action::Ring(sights) => model.desk.ringed = Rc::new(sights),
+            Action::ShowLayers(layers) => model.layers = Some(layers),
+            Action::Pick(option) => model.picked = Some(option),
             Action::Escape => model.desk.close_one(),
         }
         Rc::new(model)
@@ -264,9 +281,11 @@ impl Model {
     }
 
     fn hear(&mut self, answer: Answer) {
-        self.is_looking = false;
         self.forming = None;
-        if !matches!(self.trouble, Some(Trouble::Lost)) {
+        // The mistakes of a file stay until a version of it opens.
+        let stays =
+            matches!(self.trouble, Some(Trouble::Broken(_))) && matches!(answer, Answer::Shown(_));
+        if !stays && !matches!(self.trouble, Some(Trouble::Lost)) {
             self.trouble = None;
         }
         match answer {
@@ -276,6 +295,7 @@ impl Model {
                 self.lesson = Some(lesson);
                 self.key = Some(key.into());
                 self.why = None;
+                self.hold = None;
                 self.motion = Motion::Still;
                 self.arrival = Arrival::Anew;
                 self.redirects = Rc::default();
@@ -310,7 +330,17 @@ impl Model {
         if let Some(same) = before.filter(|before| **before == shown.lesson) {
             shown.lesson = same.clone();
         }
-        let stops = self.pace != Pace::Film && self.is_decision(&shown);
+        if self.lesson.as_ref().is_some_and(|lesson| is_after_setup(lesson, &shown)) {
+            shown.scene.messages.clear();
+            shown.scene.focus.clear();
+            shown.now.iter_mut().for_each(|told| told.text = READY.to_owned());
+        }
+        self.hold = self.hold.and_then(|hold| hold.follow(&shown));
+        let stops = match self.is_following {
+            true => shown.is_caught_up,
+            false => self.pace != Pace::Film && self.is_decision(&shown),
+        };
+        self.is_following &= !shown.is_caught_up;
         self.motion = match (shown.is_present || stops, self.motion) {
             (true, _) | (_, Motion::Still) => Motion::Still,
             (false, _) => Motion::Playing,
@@ -344,11 +374,31 @@ impl Model {
         is_new && marks.any(|mark| Some(mark.position) == here && mark.moment.is_stop())
     }
 
-    /// What is shown, if the stage stands still while the run has gone on, and nothing else is to
-    /// be shown in a moment.
-    pub fn behind(&self) -> Option<Rc<Shown>> {
-        let is_still = self.motion == Motion::Still && !self.is_looking;
-        self.shown.clone().filter(|shown| is_still && !shown.is_present)
+    /// The part of the lesson that the column shows.
+    pub fn revealed(&self) -> Option<Revealed> {
+        self.shown.as_ref().map(|shown| Revealed::of(&shown.lesson, self.hold))
+    }
+
+    /// The block of the prediction that waits for an answer.
+    pub fn question(&self) -> Option<usize> {
+        let state = &self.shown.as_ref().filter(|_| self.hold.is_none())?.lesson;
+        match state.ask {
+            RunnerAsk::Predict { block } if state.pause == Pause::Waiting => Some(block),
+            _ => None,
+        }
+    }
+
+    fn hold_for(&self, answer: &Answer) -> Option<Hold> {
+        let Answer::Shown(after) = answer else { return None };
+        Hold::begin(&self.shown.as_ref()?.lesson, &after.lesson)
+    }
+
+    /// Plays what the learner has just caused.
+    fn follow(&mut self) {
+        if self.shown.as_ref().is_some_and(|shown| !shown.is_caught_up) {
+            self.is_following = true;
+            self.set_going();
+        }
     }
 
     fn set_going(&mut self) {
@@ -385,6 +435,34 @@ mod tests {
         let present = model.shown.as_ref().unwrap().present;
         let model = after(model, &mut lab, Ask::Seek { elapsed: present });
         assert!(model.motion == Motion::Still, "all is shown");
+    }
+
+    #[test]
+    fn output_appears_only_when_the_stage_has_shown_its_reply() {
+        let (mut lab, model) = (Lab::default(), Rc::new(Model::default()));
+        let source = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 1\n\
+            misconception: M\ncluster: { masters: 3, node-timeout: 2s }\n---\n\n```lab\n\
+            7002> SET foo 1\nOK\n$ kill 7001\n$ run 9s\n```\n\nText.\n\n```predict\n\
+            ask: Which state?\n7000> CLUSTER INFO\n( ) a\n( ) b\n```\n";
+        let open = Ask::OpenText { file: "t.md".to_owned(), source: source.to_owned() };
+        let mut model = after(after(model, &mut lab, open), &mut lab, Ask::RunBlock { block: 0 });
+        let mut seen = Vec::new();
+        while model.hold.is_some() {
+            let state = model.revealed().unwrap().state;
+            seen.push((
+                state.block,
+                state.done.len(),
+                model.shown.as_ref().unwrap().scene.messages.len(),
+            ));
+            model = after(model, &mut lab, Ask::Advance);
+        }
+        // Nothing, the command, its reply, and then the stage stops before the wait.
+        assert_eq!(seen[..3], [(0, 0, 0), (0, 0, 1), (0, 1, 2)]);
+        let shown = model.shown.clone().unwrap();
+        assert!(
+            shown.is_caught_up && shown.elapsed.millis() < 100 && shown.present.millis() > 9_000
+        );
+        assert_eq!(model.revealed().unwrap().state.done.len(), 2);
     }
 
     #[test]

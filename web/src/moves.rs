@@ -15,6 +15,8 @@ pub enum Move {
     Pause,
     Step(Direction, Filter),
     Seek(Span),
+    /// To the end of what the lesson may show.
+    CatchUp,
     ShowEvent(usize),
     /// To the lesson, or to the present of a served cluster.
     Back,
@@ -30,6 +32,7 @@ impl Move {
             Move::Pause => asker.tell(Action::Pause),
             Move::Step(direction, filter) => asker.look(Ask::Step { direction, filter }),
             Move::Seek(elapsed) => asker.look(Ask::Seek { elapsed }),
+            Move::CatchUp => asker.look(Ask::CatchUp),
             Move::ShowEvent(position) => asker.look(Ask::ShowEvent { position }),
             Move::Back => asker.look(match shown.is_some_and(|shown| shown.live.is_some()) {
                 true => Ask::Live,
@@ -54,11 +57,13 @@ fn play(asker: &Asker, shown: Option<&Shown>) {
     if let Some(served) = present(shown) {
         return turn_clock(asker, served);
     }
-    if !shown.is_present {
+    if !shown.is_caught_up {
         return asker.tell(Action::Play);
     }
     match (&shown.lesson.pause, &shown.lesson.ask) {
-        (Pause::Waiting, RunnerAsk::Perform { .. }) => asker.act(Ask::Continue),
+        (Pause::Waiting, RunnerAsk::Perform { .. }) => {
+            asker.act(Ask::RunBlock { block: shown.lesson.block });
+        }
         (Pause::Waiting, RunnerAsk::Goal { .. } | RunnerAsk::GoalVerdict { .. }) => {
             asker.act(Ask::PlayOn);
         }

@@ -8,23 +8,23 @@
 
 use gloo::events::EventListener;
 use gloo::utils::window;
+use hashslot_core::lab::FIRST_LESSON;
+use hashslot_core::lesson::Block;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::asker::{Asker, Came};
-use crate::lab::{Answer, Ask, LINK_LEAD, RunnerAsk, Shown};
+use crate::lab::{Answer, Ask, LINK_LEAD, Lesson, LessonState, RunnerAsk, Shown};
 use crate::memory::{self, OWN_LEAD, Progress};
 use crate::model::{Action, Arrival, Model};
+use crate::reveal::is_setup;
 use crate::texts;
 use crate::worlds::{self, Offer};
-
-/// The lesson that a newcomer finds.
-const DEFAULT_LESSON: &str = "first-five-minutes";
 
 const CHANGED: &str = "This lesson, or the simulator, has changed since you were here. What you \
                        see may differ from what you saw then.";
 const GONE: &str = "This lesson came from a file of your own, and the browser has lost it. Open \
-                    the file again: Lessons, Open a file.";
+                    the file again: menu, Open a file.";
 const NOT_KEPT: &str = "Your browser cannot keep your place in this lesson: its storage is full or \
                         switched off. Before you close this page, save a file: Share, Save as a \
                         file.";
@@ -61,7 +61,7 @@ fn plain(asked: &str) -> Ask {
     if asked.starts_with(LINK_LEAD) {
         return Ask::OpenText { file: "link".to_owned(), source: asked.to_owned() };
     }
-    Ask::Open { lesson: asked.strip_prefix("lesson=").unwrap_or(DEFAULT_LESSON).to_owned() }
+    Ask::Open { lesson: asked.strip_prefix("lesson=").unwrap_or(FIRST_LESSON).to_owned() }
 }
 
 fn open_address(asker: &Asker, offer: Offer) {
@@ -91,7 +91,7 @@ fn open_place(asked: &str, asker: &Asker) {
     match asked.strip_prefix("lesson=") {
         Some(id) if !id.is_empty() => open_lesson(id, asker),
         _ if asked.is_empty() => {
-            let last = memory::last_lesson().unwrap_or_else(|| DEFAULT_LESSON.to_owned());
+            let last = memory::last_lesson().unwrap_or_else(|| FIRST_LESSON.to_owned());
             open_lesson(&last, asker);
         }
         _ => {
@@ -143,9 +143,9 @@ pub fn resume(link: String, arrival: Arrival, instead: Ask, asker: &Asker) {
     let again = asker.clone();
     let ask = Ask::OpenText { file: "kept".to_owned(), source: link };
     asker.fetch(ask, move |mut answer| match &mut answer {
-        Answer::Opened { note, shown, .. } => {
+        Answer::Opened { note, shown, lesson, .. } => {
             *note = note.take().map(|_| CHANGED.to_owned());
-            let arrival = if is_begun(shown) { arrival } else { Arrival::Anew };
+            let arrival = if is_begun(Some(lesson), shown) { arrival } else { Arrival::Anew };
             again.tell(Action::Arrived(arrival, answer));
         }
         _ => again.play(instead),
@@ -174,11 +174,11 @@ fn open_text(
     asker.tell(Action::Leave);
     let again = asker.clone();
     asker.fetch(Ask::OpenText { file, source }, move |answer| {
-        let Answer::Opened { key, shown, .. } = &answer else {
+        let Answer::Opened { key, shown, lesson, .. } = &answer else {
             on_own(None);
             return again.tell(Action::Answered(answer));
         };
-        let (own, is_begun) = (Progress::of(key), is_begun(shown));
+        let (own, is_begun) = (Progress::of(key), is_begun(Some(lesson), shown));
         let is_visit = own.is_some() && is_begun;
         on_own((!is_visit).then_some(key));
         match own {
@@ -215,7 +215,8 @@ pub fn use_progress(model: &UseReducerHandle<Model>, asker: &Asker) {
     let deeds = model.shown.as_ref().map(|shown| {
         let lesson = &shown.lesson;
         let stand = (lesson.block, lesson.ask.clone(), lesson.done.len());
-        (stand, shown.lanes.len(), shown.present, is_begun(shown))
+        let setup = model.lesson.as_deref();
+        (stand, shown.lanes.len(), shown.present, model.hold.is_some(), is_begun(setup, shown))
     });
     use_effect_with((model.key.clone(), arrival, deeds), move |(key, arrival, deeds)| {
         let (Some(key), Some((stand, .., is_begun))) = (key.clone(), deeds) else { return };
@@ -234,7 +235,16 @@ pub fn use_progress(model: &UseReducerHandle<Model>, asker: &Asker) {
     });
 }
 
-fn is_begun(shown: &Shown) -> bool {
-    let lesson = &shown.lesson;
-    !lesson.done.is_empty() || !lesson.verdicts.is_empty() || shown.lanes.len() > 1
+fn is_begun(lesson: Option<&Lesson>, shown: &Shown) -> bool {
+    lesson.is_some_and(|lesson| has_progress(lesson, &shown.lesson)) || shown.lanes.len() > 1
+}
+
+/// Whether the learner has done something. Set-up runs by itself, and does not count.
+pub fn has_progress(lesson: &Lesson, state: &LessonState) -> bool {
+    let setup_steps =
+        lesson.blocks.iter().take_while(|it| it.is_text() || is_setup(it)).map(|it| match it {
+            Block::Lab(lab) => lab.exchanges.len(),
+            _ => 0,
+        });
+    state.done.len() > setup_steps.sum() || !state.verdicts.is_empty()
 }

@@ -10,9 +10,8 @@ use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::asker::Asker;
-use crate::lab::{Answer, Ask};
+use crate::lab::Ask;
 use crate::memory::OWN_LEAD;
-use crate::model::Action;
 use crate::places::{beside, refuse};
 use crate::texts;
 use crate::worlds::{self, Offer};
@@ -70,12 +69,6 @@ fn show(written: Written, asker: &Asker) {
     if let Some(problem) = problem {
         return refuse(problem, asker);
     }
-    let told = asker.clone();
-    asker.fetch(Ask::OpenRewritten { file, source }, move |answer| {
-        // Mistakes are shown in the lesson's place; the lab still knows where it was left.
-        if matches!(answer, Answer::Broken { .. }) {
-            told.tell(Action::Leave);
-        }
-        told.tell(Action::Answered(answer));
-    });
+    // Mistakes are shown above the last version that could be read.
+    asker.play(Ask::OpenRewritten { file, source });
 }

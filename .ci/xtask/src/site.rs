@@ -18,8 +18,8 @@ const BUILD_MARKER: &str = "BUILD_OF_THE_SITE";
 /// Replaced by the file names of the lessons.
 const LESSONS_MARKER: &str = "LESSONS_OF_THE_SITE";
 /// The parts of `lab.css`, in cascade order.
-const STYLE_SHEETS: [&str; 13] = [
-    "tokens", "base", "layout", "lesson", "stage", "timeline", "says", "dock", "terminal", "sheet",
+const STYLE_SHEETS: [&str; 14] = [
+    "tokens", "base", "layout", "lesson", "stage", "picture", "timeline", "says", "dock", "terminal", "sheet",
     "course", "print", "study",
 ];
 

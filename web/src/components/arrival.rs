@@ -3,12 +3,12 @@
 use yew::prelude::*;
 
 use crate::asker::Asker;
-use crate::lab::{Ask, LessonState};
+use crate::lab::Ask;
 use crate::model::Arrival;
 use crate::places::{go, resume, start_again};
 
 /// Above the lesson; of the lesson with this key.
-pub fn arrival(arrival: &Arrival, key: Option<&str>, state: &LessonState, asker: &Asker) -> Html {
+pub fn arrival(arrival: &Arrival, key: Option<&str>, has_progress: bool, asker: &Asker) -> Html {
     match arrival {
         Arrival::Resumed => html! {
             <p class="resumed dim">
@@ -16,7 +16,7 @@ pub fn arrival(arrival: &Arrival, key: Option<&str>, state: &LessonState, asker:
                 { start_again_button(arrival, asker) }
             </p>
         },
-        Arrival::Again(link) if state.done.is_empty() && state.verdicts.is_empty() => {
+        Arrival::Again(link) if !has_progress => {
             let (asker, link) = (asker.clone(), link.to_string());
             let on_click = Callback::from(move |_: MouseEvent| {
                 resume(link.clone(), Arrival::Resumed, Ask::Again, &asker);

@@ -3,11 +3,13 @@
 //! The card says what may be used, and how much of the budget is spent. It judges nothing: the lab
 //! says when the goal is reached.
 
-use hashslot_core::lesson::{Goal, Wanted};
+use hashslot_core::lab::Check;
+use hashslot_core::lesson::Goal;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
+use super::goal_checks::checks;
 use super::prediction::show_answer;
 use super::prose::{line_of, prose};
 use crate::asker::{Asker, use_asker};
@@ -23,6 +25,8 @@ pub struct Props {
     pub is_current: bool,
     /// What the steps of the learner have cost so far.
     pub spent: u32,
+    /// The conditions at the shown moment; empty unless the lesson stands here.
+    pub checks: Vec<Check>,
     /// Whether a room is looking, which can be shown the answer without trying.
     pub is_for_room: bool,
     pub on_do: Callback<Ask>,
@@ -37,20 +41,27 @@ pub fn GoalBlock(props: &Props) -> Html {
     let tool = |(index, tool): (usize, &hashslot_core::lesson::Tool)| {
         html! { <>{ if index > 0 { ", " } else { "" } }<code>{ tool.to_string() }</code></> }
     };
-    let condition = |wanted: &Wanted| html! { <li><code>{ &wanted.text }</code></li> };
+    let is_reached = matches!(props.verdict, Some(RunnerAsk::GoalVerdict { spent: Some(_), .. }));
+    // A learner who has reached the goal may begin again, to need fewer steps.
+    let is_retrying = is_reached
+        && props.is_current
+        && props.checks.iter().any(|it| *it != Check::Met)
+        && props.spent == 0;
+    let states = if is_reached && !is_retrying {
+        vec![Check::Met; wanted.len()]
+    } else {
+        props.checks.clone()
+    };
     html! {
         <section class="card goal" aria-label="Goal">
-            <div class="task"><span class="kind">{ "Goal" }</span>{ prose(task) }</div>
+            <div class="task"><span class="kind">{ "Your turn" }</span>{ prose(task) }</div>
+            { checks(wanted, &states) }
             <p>{ "You can use " }{ for tools.iter().enumerate().map(tool) }{ "." }</p>
             if props.is_current {
                 <p class="spent" role="status">
                     { format!("{} of {} used", props.spent, budget.unit.counted(budget.most)) }
                 </p>
             }
-            <details>
-                <summary>{ "When is the goal reached?" }</summary>
-                <ul>{ for wanted.iter().map(condition) }</ul>
-            </details>
             if *hints > 0 {
                 <ol class="hints" role="status">
                     { for props.goal.hints.iter().take(*hints).map(|it| html! {
@@ -58,12 +69,29 @@ pub fn GoalBlock(props: &Props) -> Html {
                     }) }
                 </ol>
             }
+            if let Some(setback) = setback(props).filter(|_| is_open) {
+                <p class="setback" role="status">{ setback }</p>
+            }
             if is_open {
                 { buttons(props, &hints, &asker) }
             } else if let Some(RunnerAsk::GoalVerdict { spent, .. }) = &props.verdict {
-                { verdict(props, *spent) }
+                { verdict(props, *spent, is_retrying) }
             }
         </section>
+    }
+}
+
+/// Why this attempt may have failed.
+fn setback(props: &Props) -> Option<&'static str> {
+    let is_open = props.checks.iter().any(|check| *check == Check::Open);
+    match () {
+        () if props.checks.iter().any(|check| matches!(check, Check::Broken(_))) => {
+            Some("It did not last long enough. Begin again, and act earlier or differently.")
+        }
+        () if is_open && props.spent >= props.goal.budget.most => {
+            Some("You have no step left. Let time pass, or begin again.")
+        }
+        () => None,
     }
 }
 
@@ -116,7 +144,7 @@ fn to_terminal(asker: &Asker) {
 }
 
 /// How the goal ended, and the solution to be watched.
-fn verdict(props: &Props, spent: Option<u32>) -> Html {
+fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
     let goal = &props.goal;
     let stars = spent.map(|spent| goal.stars(spent));
     let ask = |ask: Ask| props.on_do.reform(move |_: MouseEvent| ask.clone());
@@ -130,7 +158,7 @@ fn verdict(props: &Props, spent: Option<u32>) -> Html {
                     <span class="stars" role="img" aria-label={format!("{stars} of 3 stars")}>
                         { drawn(stars) }
                     </span>
-                    <strong>{ " Goal reached" }</strong>
+                    <strong>{ if is_retrying { " Best so far: reached" } else { " Goal reached" } }</strong>
                     { format!(" with {}.", goal.budget.unit.counted(spent)) }
                 </p>
             } else {

@@ -1,12 +1,10 @@
-//! The top line: the product, the lesson and how far it is, the other lessons, and which engine
-//! simulates.
+//! The top line: the way to the course, the lesson and its progress, and a menu with all else.
 
 use std::rc::Rc;
 use std::sync::Arc;
 
 use hashslot_core::lesson::{Block, Node};
 use hashslot_core::node::Version;
-use hashslot_core::view::Traffic;
 use hashslot_core::words::Span;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement};
@@ -16,17 +14,18 @@ use super::chosen;
 use super::study_button::study_button;
 use super::world_switch::WorldSwitch;
 use crate::asker::{Asker, use_asker};
+use crate::course::Entry;
 use crate::files;
-use crate::lab::{Ask, Lesson, Shelved, Shown};
+use crate::lab::Lesson;
 use crate::memory::{Progress, own_lessons};
-use crate::model::{Action, Arrival, Sheet};
+use crate::model::{Action, Arrival, Sheet, Tab};
 use crate::places::{open_file, start_again};
 use crate::worlds::{Offer, World, Worlds};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub lesson: Option<Arc<Lesson>>,
-    pub lessons: Rc<Vec<Shelved>>,
+    pub course: Rc<Vec<Entry>>,
     /// What the progress of the lesson that is open is kept under.
     pub open: Option<AttrValue>,
     pub arrival: Arrival,
@@ -34,7 +33,8 @@ pub struct Props {
     pub block: Option<usize>,
     /// The version that the worker gave; `None` until it answers.
     pub engine: Option<AttrValue>,
-    pub shown: Option<Rc<Shown>>,
+    /// The moment on the stage.
+    pub elapsed: Option<Span>,
     pub worlds: Worlds,
 }
 
@@ -45,47 +45,39 @@ pub fn Header(props: &Props) -> Html {
     let title = lesson.map(|lesson| lesson.front.title.clone());
     html! {
         <header class="top">
-            <h1 class="brand">{ "hashslot" }</h1>
+            <h1 class="brand logo"><i /><i /><i /><span>{ "hashslot" }</span></h1>
             if props.worlds.offer == Offer::Cluster {
                 <WorldSwitch worlds={props.worlds.clone()} />
             }
             <p class="title">
+                <a class="to-course" href="lessons.html">{ "Course" }</a>
                 <span class="lesson-title">{ title }</span>
-                if let (Some(lesson), Some(block)) = (lesson, props.block) {
-                    <span class="part">{ part(lesson, block) }</span>
-                }
             </p>
-            if let Some(shown) = &props.shown {
-                <Glasses seen_by={shown.stage.seen_by} traffic={shown.traffic}
-                    ports={Rc::new(shown.ports.clone())} />
-            }
-            <Menu lesson={props.lesson.clone()} lessons={props.lessons.clone()}
-                open={props.open.clone()}
-                arrival={props.arrival.clone()} worlds={props.worlds.clone()}
-                key={props.open.as_deref().unwrap_or_default().to_owned()} />
+            <div class="progress-bar">{ for lesson.zip(props.block).map(|(it, block)| progress(it, block)) }</div>
             <div class="tools">
-                { terminal(&asker) }
-                { study_button(&asker, props.shown.as_ref().map_or(Span::ZERO, |it| it.elapsed)) }
-                { tool(&asker, "share", "Share", "Share (s)", Sheet::Share) }
-                { tool(&asker, "keys", "?", "Keys (?)", Sheet::Keys) }
+                { study_button(&asker, props.elapsed.unwrap_or(Span::ZERO)) }
+                { tool(&asker, "share", "Share", Action::OpenSheet(Some(Sheet::Share))) }
             </div>
-            <p class="engine" id="engine" data-ready={props.engine.is_some().to_string()}>
-                if let Some(version) = &props.engine {
-                    { "engine " }{ version }
-                } else {
-                    { "engine starting ..." }
-                }
-            </p>
+            <Menu lesson={props.lesson.clone()} course={props.course.clone()} open={props.open.clone()}
+                engine={props.engine.clone()} arrival={props.arrival.clone()} worlds={props.worlds.clone()}
+                key={props.open.as_deref().unwrap_or_default().to_owned()} />
         </header>
     }
 }
 
-/// How far the lesson is, in sections: `2 of 7`.
-fn part(lesson: &Lesson, block: usize) -> Option<String> {
-    let sections = |blocks: &[Block]| blocks.iter().map(headings).sum::<usize>();
-    let total = sections(&lesson.blocks);
-    let here = sections(&lesson.blocks[..lesson.blocks.len().min(block + 1)]);
-    (total > 1).then(|| format!("{} of {total}", here.max(1)))
+/// A segment for each section of the lesson; for each question, if it has no sections.
+fn progress(lesson: &Lesson, block: usize) -> Html {
+    let has_sections = lesson.blocks.iter().map(headings).sum::<usize>() > 1;
+    let parts = |it: &Block| if has_sections { headings(it) } else { usize::from(!it.is_text()) };
+    let total: usize = lesson.blocks.iter().map(parts).sum();
+    let here: usize = lesson.blocks.iter().take(block + 1).map(parts).sum();
+    html! {
+        if total > 1 {
+            <span class="part" role="img" aria-label={format!("Part {} of {total}", here.max(1))}>
+                { for (0..total).map(|part| html! { <i class={(part < here).then_some("done")} /> }) }
+            </span>
+        }
+    }
 }
 
 fn headings(block: &Block) -> usize {
@@ -94,92 +86,20 @@ fn headings(block: &Block) -> usize {
     prose.text.nodes.iter().filter(is_heading).count()
 }
 
-fn terminal(asker: &Asker) -> Html {
+fn tool(asker: &Asker, id: &'static str, name: &'static str, action: Action) -> Html {
     let asker = asker.clone();
-    let on_click = move |_: MouseEvent| asker.tell(Action::ToggleTerminal);
-    html! {
-        <button id="terminal-button" type="button" aria-label="Terminal (`)" title="Terminal (`)"
-            onclick={on_click}><code>{ ">_" }</code></button>
-    }
-}
-
-/// A button that opens a sheet.
-fn tool(
-    asker: &Asker,
-    id: &'static str,
-    sign: &'static str,
-    name: &'static str,
-    sheet: Sheet,
-) -> Html {
-    let asker = asker.clone();
-    let on_click = move |_: MouseEvent| asker.tell(Action::OpenSheet(Some(sheet)));
-    html! {
-        <button {id} type="button" aria-label={name} title={name} onclick={on_click}>
-            { sign }
-        </button>
-    }
-}
-
-#[derive(Properties, PartialEq)]
-pub struct GlassesProps {
-    pub seen_by: Option<u16>,
-    pub traffic: Traffic,
-    pub ports: Rc<Vec<u16>>,
-    /// What goes before the ids, where there are two of them.
-    #[prop_or_default]
-    pub lead: AttrValue,
-}
-
-/// Whose eyes the stage is seen with, and which messages are shown.
-#[component]
-pub fn Glasses(props: &GlassesProps) -> Html {
-    let asker = use_asker();
-    let on_see = {
-        let asker = asker.clone();
-        move |event: Event| {
-            let by = chosen(&event).and_then(|value| value.parse().ok());
-            asker.play(Ask::See { by });
-        }
+    let onclick = move |_: MouseEvent| {
+        close_menu();
+        asker.tell(action.clone());
     };
-    let on_traffic = move |event: Event| {
-        let found = TRAFFICS.iter().find(|(name, _)| chosen(&event).as_deref() == Some(*name));
-        if let Some(&(_, traffic)) = found {
-            asker.play(Ask::ShowTraffic { traffic });
-        }
-    };
-    let eye = |port: &u16| {
-        let is_chosen = props.seen_by == Some(*port);
-        html! { <option value={port.to_string()} selected={is_chosen}>{ port }</option> }
-    };
-    let traffic = |&(name, traffic): &(&'static str, Traffic)| {
-        html! { <option value={name} selected={props.traffic == traffic}>{ name }</option> }
-    };
-    html! {
-        <div class="glasses">
-            <label>
-                { "Seen by " }
-                <select id={format!("{}seen-by", props.lead)} onchange={on_see}>
-                    <option value="" selected={props.seen_by.is_none()}>{ "the world" }</option>
-                    { for props.ports.iter().map(eye) }
-                </select>
-            </label>
-            <label>
-                { "Traffic " }
-                <select id={format!("{}traffic", props.lead)} onchange={on_traffic}>
-                    { for TRAFFICS.iter().map(traffic) }
-                </select>
-            </label>
-        </div>
-    }
+    html! { <button {id} type="button" {onclick}>{ name }</button> }
 }
-
-const TRAFFICS: [(&str, Traffic); 3] =
-    [("quiet", Traffic::Quiet), ("news", Traffic::News), ("all", Traffic::All)];
 
 #[derive(Properties, PartialEq)]
 struct MenuProps {
     lesson: Option<Arc<Lesson>>,
-    lessons: Rc<Vec<Shelved>>,
+    course: Rc<Vec<Entry>>,
+    engine: Option<AttrValue>,
     open: Option<AttrValue>,
     arrival: Arrival,
     worlds: Worlds,
@@ -187,6 +107,7 @@ struct MenuProps {
 
 #[component]
 fn Menu(props: &MenuProps) -> Html {
+    let asker = use_asker();
     let worlds = props.worlds.clone();
     let on_file = move |event: Event| {
         let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
@@ -195,7 +116,7 @@ fn Menu(props: &MenuProps) -> Html {
     // How far the lessons are may have changed since it was open last.
     let look = use_force_update();
     let on_toggle = move |_: Event| look.force_update();
-    let entry = |key: &str, title: &str, minutes: Option<u32>, about: &str| {
+    let entry = |key: &str, address: &str, title: &str, minutes: Option<u32>, about: &str| {
         let is_open = (Some(key) == props.open.as_deref()).then_some("page");
         let state = match (Progress::of(key), minutes) {
             (Some(Progress { is_done: true, .. }), _) => "done \u{2713}".to_owned(),
@@ -204,7 +125,7 @@ fn Menu(props: &MenuProps) -> Html {
         };
         html! {
             <li>
-                <a href={format!("#lesson={key}")} aria-current={is_open}>
+                <a href={format!("#{address}")} aria-current={is_open}>
                     <strong>{ title }</strong>
                     <span class="minutes">{ state }</span>
                     <span class="about">{ about }</span>
@@ -212,18 +133,27 @@ fn Menu(props: &MenuProps) -> Html {
             </li>
         }
     };
-    let shelved =
-        props.lessons.iter().map(|it| entry(&it.id, &it.title, Some(it.minutes), &it.about));
+    let shelved = props
+        .course
+        .iter()
+        .map(|it| entry(&it.key, &it.address, &it.title, Some(it.minutes), &it.about));
     let own = own_lessons();
-    let own = own.iter().map(|(key, title)| entry(key, title, None, "A lesson of your own"));
+    let own = own.iter().filter(|(key, _)| props.course.iter().all(|it| it.key != *key));
+    let own = own.map(|(key, title)| {
+        entry(key, &format!("lesson={key}"), title, None, "A lesson of your own")
+    });
     html! {
         <details class="menu" id="lessons" ontoggle={on_toggle}>
-            <summary aria-label="Lessons">{ "Lessons" }</summary>
-            <ul>
+            <summary aria-label="Menu" title="Menu">{ "\u{22ef}" }</summary>
+            <ul class="panel">
+                <li class="beginnings">
+                    { tool(&asker, "details", "Details", Action::OpenTab(Some(Tab::Events))) }
+                    { tool(&asker, "keys", "Settings and keys", Action::OpenSheet(Some(Sheet::Keys))) }
+                </li>
                 <li>
                     <a href="lessons.html">
                         <strong>{ "All lessons" }</strong>
-                        <span class="about">{ "A map, your progress, and a search" }</span>
+                        <span class="about">{ "Chapters, your progress, and a search" }</span>
                     </a>
                 </li>
                 { for shelved }
@@ -236,6 +166,9 @@ fn Menu(props: &MenuProps) -> Html {
                     </label>
                 </li>
                 if props.worlds.shown == World::Page { { beginnings(props) } }
+                <li class="engine" id="engine" data-ready={props.engine.is_some().to_string()}>
+                    { props.engine.as_ref().map_or("starting ...".to_owned(), |it| format!("engine {it}")) }
+                </li>
             </ul>
         </details>
     }
@@ -288,13 +221,13 @@ fn servers(lesson: &Arc<Lesson>, page: &Asker) -> Html {
     }
 }
 
-/// Closes the menu of lessons, and gives the focus back to its button; whether it was open.
+/// Closes the open menu, and gives the focus back to its button; whether it was open.
 pub fn close_menu() -> bool {
     let find = |selector| gloo::utils::document().query_selector(selector).ok().flatten();
-    let Some(menu) = find("#lessons[open]") else { return false };
+    let Some(menu) = find("details.menu[open]") else { return false };
     // It is there, as the selector says.
     menu.remove_attribute("open").ok();
-    let button = find("#lessons summary").and_then(|it| it.dyn_into::<HtmlElement>().ok());
+    let button = menu.first_element_child().and_then(|it| it.dyn_into::<HtmlElement>().ok());
     button.and_then(|button| button.focus().ok());
     true
 }

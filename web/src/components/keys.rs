@@ -1,8 +1,7 @@
-//! The sheet with the keys, and with the settings that small screens have no room for elsewhere.
+//! The sheet with the keys, and with the settings.
 
 use yew::prelude::*;
 
-use super::header::Glasses;
 use super::pace::PaceList;
 use super::sheet::SheetPanel;
 use super::speed::SpeedList;
@@ -26,7 +25,7 @@ const KEYS: [(&str, &[(&str, &str)]); 3] = [
     (
         "Panels",
         &[
-            ("1 to 5", "events, beliefs, why, slots, writes"),
+            ("1 to 5", "events, node views, why, slots, data"),
             ("`", "terminal"),
             ("s", "share"),
             ("p", "present; Page Down continues, Page Up goes back"),
@@ -35,7 +34,11 @@ const KEYS: [(&str, &[(&str, &str)]); 3] = [
     ),
     (
         "Stage",
-        &[("Tab", "from node to node"), ("Enter", "the menu of a node"), ("X", "cut the network")],
+        &[
+            ("Tab", "from node to node"),
+            ("Enter", "the menu of a node"),
+            ("X", "split the network"),
+        ],
     ),
 ];
 
@@ -88,14 +91,10 @@ pub fn Keys(props: &Props) -> Html {
     html! {
         <SheetPanel id="keys-sheet" title="Settings and keys">
             <div class="settings">
-                if let Some(shown) = &props.shown {
-                    <Glasses seen_by={shown.stage.seen_by} traffic={shown.traffic}
-                        ports={std::rc::Rc::new(shown.ports.clone())} lead="sheet-" />
-                }
                 if let Some(served) = props.shown.as_deref().and_then(present) {
                     <SpeedList speed_percent={served.speed_percent} lead="sheet-" />
                 } else {
-                    <PaceList pace={props.pace} lead="sheet-" />
+                    <PaceList pace={props.pace} />
                 }
                 <label>
                     { "Theme " }

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use hashslot_core::words::Span;
 use yew::prelude::*;
 
+use super::track::tone;
 use crate::lab::{Lane, Shown};
 use crate::moves::Move;
 
@@ -57,7 +58,9 @@ fn lane_row(lane: &Lane, own: &str, longest: u64, on_move: &Callback<Move>) -> H
             <svg aria-hidden="true">
                 <line class="rail" x1={place(lane.from)} x2={place(lane.until)} y1="10" y2="10" />
                 { for lane.moments.iter().map(|&(at, moment)| html! {
-                    <text x={place(at)} y="14" text-anchor="middle">{ moment.letter() }</text>
+                    <circle cx={place(at)} cy="10" r="4" class={tone(moment)}>
+                        <title>{ moment.label() }</title>
+                    </circle>
                 }) }
             </svg>
             if branch != 0 {

@@ -8,34 +8,38 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use hashslot_core::lesson::{Block, Sight};
+use hashslot_core::lesson::{Block, Exchange, Sight};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, FocusOptions, HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
 use super::arrival::{arrival, start_again_button};
-use super::behind::behind;
+use super::ending::ending;
 use super::goal::GoalBlock;
 use super::look::LookBlock;
+use super::next_action::{Next, NextAction};
 use super::prediction::Prediction;
-use super::prose::prose;
+use super::prose::Prose;
 use super::quiz::QuizBlock;
 use super::transcript::transcript;
 use crate::asker::{Asker, use_asker};
+use crate::course::{self, Entry};
 use crate::hooks::use_is_printing;
-use crate::lab::{Ask, Lesson, LessonState, Pause, RunnerAsk, Shelved, Shown};
+use crate::lab::{Ask, Lesson, Pause, RunnerAsk};
 use crate::model::{Action, Arrival, Tab, Trouble};
+use crate::places::has_progress;
+use crate::reveal::Revealed;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub lesson: Option<Arc<Lesson>>,
     /// What its progress is kept under.
     pub place: Option<AttrValue>,
-    pub lessons: Rc<Vec<Shelved>>,
+    pub course: Rc<Vec<Entry>>,
     /// How far it is.
-    pub state: Option<Arc<LessonState>>,
-    /// What is shown, if the stage stands still before the lesson's moment.
-    pub behind: Option<Rc<Shown>>,
+    pub revealed: Option<Revealed>,
+    /// The option of the open prediction that was chosen on the stage.
+    pub picked: Option<usize>,
     pub trouble: Option<Trouble>,
     pub arrival: Arrival,
     /// Whether a room is looking, and answers stay covered.
@@ -49,72 +53,100 @@ pub fn LessonColumn(props: &Props) -> Html {
     let asker = use_asker();
     let on_do = &Callback::from({
         let asker = asker.clone();
-        move |ask| asker.act(ask)
+        move |ask| match ask {
+            Ask::Choose { .. } => asker.act_in_lesson(ask),
+            _ => asker.act(ask),
+        }
     });
-    let count = match (use_is_printing(), &props.state) {
-        (false, Some(state)) => state.block + 1,
-        _ => usize::MAX,
-    };
+    let is_printing = use_is_printing();
     use_sights(props, &asker);
-    let state = props.state.as_deref();
-    let is_settled = !state.is_some_and(LessonState::can_read_on);
-    let step = state.filter(|_| is_settled).map(|state| (state.block, state.ask.clone()));
-    use_focus_on_primary(step);
-    let is_away = state.is_some_and(|state| state.pause == Pause::Away);
-    use_sight_of_notice(is_away, props.behind.is_some());
+    let open = props.lesson.as_ref().zip(props.revealed.as_ref());
+    let next = open.and_then(|(lesson, revealed)| next_action(lesson, revealed));
+    use_focus_on_primary(open.map(|(_, it)| it.state.block).zip(next.clone()));
+    let is_away = open.is_some_and(|(_, it)| it.state.pause == Pause::Away);
+    use_sight_of_notice(is_away, props.trouble.clone());
+    let Some((lesson, revealed)) = open else {
+        return html! {
+            <main class="lesson" aria-label="Lesson" tabindex="-1">
+                if let Some(trouble) = &props.trouble {
+                    { nothing_open(trouble, &props.course) }
+                } else {
+                    { for props.intro.clone().map(|intro| Html::VRef(intro.into())) }
+                    <p class="dim" role="status">{ "Opening the lesson ..." }</p>
+                }
+            </main>
+        };
+    };
+    let state = &revealed.state;
+    let count = if is_printing { usize::MAX } else { state.block + 1 };
+    let place = props.place.as_deref();
+    let blocks = lesson.blocks.iter().enumerate().take(count).map(|(index, it)| {
+        let content = block(index, it, revealed, props, on_do);
+        html! { <div class="lesson-block" data-block={index.to_string()} key={index}>{ content }</div> }
+    });
     html! {
         <main class="lesson" aria-label="Lesson" tabindex="-1">
-            if let (Some(lesson), Some(state)) = (&props.lesson, state) {
-                { arrival(&props.arrival, props.place.as_deref(), state, &asker) }
-                { for blocks(lesson, state, props.is_presenting, count, on_do) }
-                if state.pause == Pause::Away {
-                    { away(&asker) }
-                } else if let Some(shown) = &props.behind {
-                    { behind(&asker, shown) }
-                }
-                { ending(state, props, &asker) }
-            } else if let Some(trouble) = &props.trouble {
-                { nothing_open(trouble, &props.lessons) }
-            } else {
-                { for props.intro.clone().map(|intro| Html::VRef(intro.into())) }
-                <p class="dim" role="status">{ "Opening the lesson ..." }</p>
+            if let Some(Trouble::Broken(texts)) = &props.trouble {
+                <div class="mistakes" role="alert">{ mistakes(texts) }</div>
             }
+            { arrival(&props.arrival, place, has_progress(lesson, state), &asker) }
+            <div class="blocks">{ for blocks }</div>
+            if is_away { { away(&asker) } }
+            if state.ask == RunnerAsk::Done && !revealed.is_held {
+                { ending(
+                    state,
+                    course::next(&props.course, place.unwrap_or_default(), &lesson.front.title),
+                    start_again_button(&props.arrival, &asker),
+                ) }
+            }
+            if let Some(next) = next { <NextAction {next} /> }
         </main>
     }
 }
 
-fn blocks<'a>(
-    lesson: &'a Lesson,
-    state: &'a LessonState,
-    is_presenting: bool,
-    count: usize,
-    on_do: &'a Callback<Ask>,
-) -> impl Iterator<Item = Html> + 'a {
-    let is_waiting = state.pause == Pause::Waiting;
-    lesson.blocks.iter().enumerate().take(count).map(move |(index, block)| {
-        let ask = (is_waiting && index == state.block).then_some(&state.ask);
-        let verdict = state.verdicts.get(&index).cloned();
-        let content = match block {
-            Block::Prose(text) => prose(&text.text),
-            Block::Lab(lab) => transcript(lab, &state.done, ask, on_do),
-            Block::Predict(predict) => html! {
-                <Prediction {index} predict={predict.clone()} {verdict}
-                    is_current={ask.is_some()} is_covered={is_presenting} {on_do} />
-            },
-            Block::Quiz(quiz) => html! {
-                <QuizBlock {index} quiz={quiz.clone()} {verdict}
-                    is_current={ask.is_some()} is_for_room={is_presenting} {on_do} />
-            },
-            Block::Goal(goal) => html! {
-                <GoalBlock goal={goal.clone()} {verdict} is_current={ask.is_some()}
-                    spent={state.spent} is_for_room={is_presenting} {on_do} />
-            },
-            Block::Look(look) => html! { <LookBlock look={look.clone()} /> },
-        };
-        html! {
-            <div class="lesson-block" data-block={index.to_string()} key={index}>{ content }</div>
+/// `None` while the lesson goes on by itself, or waits for a learner who has left it.
+fn next_action(lesson: &Lesson, revealed: &Revealed) -> Option<Next> {
+    let (state, block) = (&revealed.state, revealed.state.block);
+    match lesson.blocks.get(block) {
+        _ if revealed.is_held => Some(Next::Skip),
+        _ if state.pause == Pause::Away || state.can_read_on() => None,
+        Some(Block::Lab(lab)) if lab.is_setup() => None,
+        Some(Block::Lab(lab)) => {
+            let is_left = |it: &&Exchange| state.done.iter().all(|done| done.line != it.line);
+            Some(Next::Run { block, steps: lab.exchanges.iter().filter(is_left).count() })
         }
-    })
+        _ => Some(Next::Below(block, state.ask.clone())),
+    }
+}
+
+fn block(
+    index: usize,
+    block: &Block,
+    revealed: &Revealed,
+    props: &Props,
+    on_do: &Callback<Ask>,
+) -> Html {
+    let (state, is_for_room) = (&revealed.state, props.is_presenting);
+    let is_here = state.pause == Pause::Waiting && index == state.block;
+    let is_current = is_here && !revealed.is_held;
+    let verdict = state.verdicts.get(&index).cloned();
+    match block {
+        Block::Prose(text) => html! { <Prose text={text.text.clone()} /> },
+        Block::Lab(lab) => transcript(lab, &state.done, is_here && revealed.is_held),
+        Block::Predict(predict) => html! {
+            <Prediction {index} predict={predict.clone()} {verdict} {is_current}
+                picked={props.picked.filter(|_| is_current)} is_covered={is_for_room} {on_do} />
+        },
+        Block::Quiz(quiz) => html! {
+            <QuizBlock {index} quiz={quiz.clone()} {verdict} {is_current} {is_for_room} {on_do} />
+        },
+        Block::Goal(goal) => {
+            let (spent, checks) =
+                if is_current { (state.spent, state.checks.clone()) } else { (0, Vec::new()) };
+            html! { <GoalBlock goal={goal.clone()} {verdict} {is_current} {spent} {checks} {is_for_room} {on_do} /> }
+        }
+        Block::Look(look) => html! { <LookBlock look={look.clone()} /> },
+    }
 }
 
 /// What stands below the blocks while the learner is on a run of their own.
@@ -131,54 +163,34 @@ fn away(asker: &Asker) -> Html {
     }
 }
 
-/// What stands below the last block: that the lesson is over, and where to go on.
-fn ending(state: &LessonState, props: &Props, asker: &Asker) -> Html {
-    if state.ask != RunnerAsk::Done {
-        return Html::default();
-    }
-    let title = props.lesson.as_ref().map(|lesson| lesson.front.title.as_str());
-    let others = props.lessons.iter().filter(|lesson| Some(lesson.title.as_str()) != title);
-    html! {
-        <div class="ending" id="the-end">
-            <p>
-                { "This is the end of the lesson. The timeline keeps everything that happened: \
-                   go back, and ask why." }
-            </p>
-            <p>{ start_again_button(&props.arrival, asker) }</p>
-            { for others.map(link) }
-        </div>
-    }
-}
-
-fn link(lesson: &Shelved) -> Html {
-    html! {
-        <p><a class="next" href={format!("#lesson={}", lesson.id)}>
-            { "Lesson: " }{ &lesson.title }
-        </a></p>
-    }
-}
-
 /// Why no lesson is open, and which there are.
-fn nothing_open(trouble: &Trouble, lessons: &[Shelved]) -> Html {
+fn nothing_open(trouble: &Trouble, course: &[Entry]) -> Html {
     let said = match trouble {
         Trouble::Lost => html! { <p>{ "No lesson can be played now." }</p> },
         Trouble::Refused(hint) => html! { <p class="trouble">{ hint }</p> },
-        Trouble::Broken(texts) => html! {
-            <>
-                <p class="trouble">{ "This lesson has mistakes, and cannot be played:" }</p>
-                { for texts.iter().map(|text| html! { <pre tabindex="0">{ text }</pre> }) }
-            </>
-        },
+        Trouble::Broken(texts) => mistakes(texts),
     };
-    html! { <div role="alert">{ said }{ for lessons.iter().map(link) }</div> }
+    let link = |entry: &Entry| {
+        html! { <p><a class="next" href={format!("#{}", entry.address)}>{ "Lesson: " }{ &entry.title }</a></p> }
+    };
+    html! { <div role="alert">{ said }{ for course.iter().map(link) }</div> }
 }
 
-/// Where the lesson points is opened and ringed, once, as the lesson comes to it; the rings go with
+fn mistakes(texts: &[AttrValue]) -> Html {
+    html! {
+        <>
+            <p class="trouble">{ "This lesson has mistakes, and cannot be played:" }</p>
+            { for texts.iter().map(|text| html! { <pre tabindex="0">{ text }</pre> }) }
+        </>
+    }
+}
+
+/// Where the lesson points is ringed, once, as the lesson comes to it; the rings go with
 /// its next step.
 #[hook]
 fn use_sights(props: &Props, asker: &Asker) {
     let lesson = props.lesson.clone();
-    let block = props.state.as_ref().map(|state| state.block);
+    let block = props.revealed.as_ref().map(|it| it.state.block);
     let asker = asker.clone();
     let file = lesson.as_ref().map(|lesson| lesson.file.clone());
     use_effect_with((file, block), move |(_, block)| {
@@ -192,17 +204,8 @@ fn use_sights(props: &Props, asker: &Asker) {
             })
             .flatten()
             .collect();
-        if has_room_for_dock() {
-            sights.iter().for_each(|&sight| open_sight(sight, &asker));
-        }
         asker.tell(Action::Ring(sights));
     });
-}
-
-/// Whether the dock stands beside the lesson, and not over it; the style sheet has the same.
-fn has_room_for_dock() -> bool {
-    let query = gloo::utils::window().match_media("(min-width: 1280px)").ok().flatten();
-    query.is_some_and(|query| query.matches())
 }
 
 /// Opens the tab in which a sight is to be seen.
@@ -220,7 +223,7 @@ const BEGINNING: usize = 1;
 
 /// Brings what is new into view, and the focus to the primary control.
 #[hook]
-fn use_focus_on_primary(step: Option<(usize, RunnerAsk)>) {
+fn use_focus_on_primary(step: Option<(usize, Next)>) {
     let seen = use_mut_ref(BTreeSet::<usize>::new);
     use_effect_with(step, move |step| {
         let Some((block, _)) = step else { return };
@@ -252,24 +255,22 @@ fn use_focus_on_primary(step: Option<(usize, RunnerAsk)>) {
     });
 }
 
-/// Brings into view that the lesson waits, or that the stage is behind it. The play stops by itself
-/// at any moment, and a question must not move away under the pointer then.
+/// Brings into view that the lesson waits, or why no lesson is open.
 #[hook]
-fn use_sight_of_notice(is_away: bool, is_behind: bool) {
-    use_effect_with((is_away, is_behind), |_| {
-        let is_answering = element(".lesson form.card:hover input:enabled").is_some();
-        let notice = element(".lesson .away, .lesson .behind").filter(|_| !is_answering);
+fn use_sight_of_notice(is_away: bool, trouble: Option<Trouble>) {
+    use_effect_with((is_away, trouble), |_| {
+        let notice = element(".lesson .away, .lesson .trouble");
         notice.iter().for_each(|it| scroll_to(it, ScrollLogicalPosition::Nearest));
     });
 }
 
-fn element(selector: &str) -> Option<HtmlElement> {
+pub(super) fn element(selector: &str) -> Option<HtmlElement> {
     let found = gloo::utils::document().query_selector(selector).ok().flatten();
     found.and_then(|element| element.dyn_into().ok())
 }
 
 /// How it moves there is up to the style sheet, which knows who wants no motion.
-fn scroll_to(element: &HtmlElement, to: ScrollLogicalPosition) {
+pub(super) fn scroll_to(element: &HtmlElement, to: ScrollLogicalPosition) {
     let options = ScrollIntoViewOptions::new();
     options.set_block(to);
     element.scroll_into_view_with_scroll_into_view_options(&options);

@@ -1,5 +1,5 @@
 //! A `look` block: a line that says where on the page there is something to see, and a button that
-//! leads there. On a wide page it is open already.
+//! leads there.
 
 use hashslot_core::lesson::{Look, Sight};
 use yew::prelude::*;
@@ -25,7 +25,7 @@ pub fn LookBlock(props: &Props) -> Html {
 fn button(sight: Sight, asker: &Asker) -> Html {
     let name = match sight {
         Sight::Node(_) | Sight::Link(..) => "Highlight it",
-        Sight::Beliefs(_) => "Open the beliefs",
+        Sight::Beliefs(_) => "Open the node views",
         Sight::Why(_) => "Ask why",
         Sight::Events => "Open the events",
         Sight::Timeline => return Html::default(),
@@ -42,14 +42,11 @@ fn said(sight: Sight) -> String {
     match sight {
         Sight::Node(port) => format!("Look at {port} on the stage."),
         Sight::Link(one, other) => format!("Look at the line between {one} and {other}."),
-        Sight::Beliefs(port) => format!(
-            "Look at what {port} believes. On the stage, its opinions are above the digit {}.",
-            port.number() % 10
-        ),
+        Sight::Beliefs(port) => format!("Look at what {port} believes."),
         Sight::Why(port) => format!("Look at why {port} is in this state."),
         Sight::Events => "Look at the list of events.".to_owned(),
         Sight::Timeline => {
-            "Look at the timeline: each letter is a decision. Go back to one.".to_owned()
+            "Look at the timeline: each mark is a decision. Go back to one.".to_owned()
         }
     }
 }

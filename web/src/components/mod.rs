@@ -2,15 +2,18 @@
 //! reports.
 
 mod arrival;
-mod behind;
 pub mod course;
 pub mod dock;
+mod ending;
 mod goal;
+mod goal_checks;
 pub mod header;
 pub mod keys;
 mod lanes;
 pub mod lesson;
 mod look;
+pub mod mention;
+mod next_action;
 pub mod notice;
 mod pace;
 mod prediction;

@@ -9,8 +9,8 @@ use crate::model::{Action, Pace};
 
 /// The paces that can be chosen, by their names.
 const PACES: [(&str, Pace); 8] = [
-    ("story", Pace::Story),
-    ("story, no stops", Pace::Film),
+    ("step by step", Pace::Story),
+    ("step by step, no stops", Pace::Film),
     ("1/1000 speed", Pace::Steady(0.001)),
     ("1/10 speed", Pace::Steady(0.1)),
     ("real time", Pace::Steady(1.0)),
@@ -22,9 +22,6 @@ const PACES: [(&str, Pace); 8] = [
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub pace: Pace,
-    /// What goes before the id, where there are two of them.
-    #[prop_or_default]
-    pub lead: AttrValue,
 }
 
 #[component]
@@ -42,8 +39,8 @@ pub fn PaceList(props: &Props) -> Html {
     };
     html! {
         <label class="pace">
-            { "Pace " }
-            <select id={format!("{}pace", props.lead)} onchange={on_change}>
+            { "Speed " }
+            <select id="pace" onchange={on_change}>
                 { for PACES.iter().map(option) }
             </select>
         </label>

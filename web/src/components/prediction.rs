@@ -18,6 +18,8 @@ pub struct Props {
     pub verdict: Option<RunnerAsk>,
     /// Whether the lesson stands at this block.
     pub is_current: bool,
+    /// The option that was chosen by a click on a node.
+    pub picked: Option<usize>,
     /// Whether the answer stays covered until it is asked for: the room is still thinking.
     pub is_covered: bool,
     pub on_do: Callback<Ask>,
@@ -26,6 +28,15 @@ pub struct Props {
 #[component]
 pub fn Prediction(props: &Props) -> Html {
     let chosen = use_state(|| None::<usize>);
+    let setter = chosen.setter();
+    use_effect_with(props.picked, move |picked| picked.iter().for_each(|&it| setter.set(Some(it))));
+    let on_type = {
+        let (predict, setter) = (props.predict.clone(), chosen.setter());
+        move |event: InputEvent| {
+            let field = event.target_dyn_into::<web_sys::HtmlInputElement>();
+            setter.set(field.and_then(|field| option_typed(&predict, &field.value())));
+        }
+    };
     let has_verdict = props.verdict.is_some();
     // Whoever comes back to an answer has seen it.
     let uncovered = use_state(|| has_verdict);
@@ -97,11 +108,20 @@ pub fn Prediction(props: &Props) -> Html {
                 <code class="prompt question">{ props.predict.step.to_string() }</code>
                 { for props.predict.options.iter().enumerate().map(option) }
             </fieldset>
+            if props.is_current && !has_verdict && !props.is_covered {
+                <details class="typed">
+                    <summary>
+                        { if names_nodes(&props.predict) { "Or click a node, or type the reply" } else { "Or type the reply" } }
+                    </summary>
+                    <input type="text" aria-label="The reply that you expect" oninput={on_type}
+                        autocapitalize="off" autocomplete="off" spellcheck="false" />
+                </details>
+            }
             if props.is_current && !has_verdict && is_neutral {
                 { show_answer(Callback::from(on_answer)) }
             } else if props.is_current && !has_verdict {
                 <button id={chosen.is_some().then_some("primary")} class="primary commit"
-                    type="submit" aria-disabled={chosen.is_none().to_string()}>{ "Commit" }</button>
+                    type="submit" aria-disabled={chosen.is_none().to_string()}>{ "Check" }</button>
             }
             if is_hidden {
                 { show_answer(Callback::from(on_uncover)) }
@@ -110,6 +130,40 @@ pub fn Prediction(props: &Props) -> Html {
             }
         </form>
     }
+}
+
+/// The only option whose reply sends the client to this node.
+pub fn option_naming(predict: &Predict, port: u16) -> Option<usize> {
+    only(predict, |reply| reply.ends_with(&format!(":{port}")))
+}
+
+fn names_nodes(predict: &Predict) -> bool {
+    (0..predict.options.len())
+        .filter_map(|index| {
+            let port = predict.shown(index).last()?.rsplit_once(':')?.1.parse().ok()?;
+            option_naming(predict, port)
+        })
+        .count()
+        > 1
+}
+
+/// The option that a typed reply means: the one with exactly these words, or else the only one that
+/// has all of them. Letter case, quotes and notes such as `(error)` do not matter.
+fn option_typed(predict: &Predict, typed: &str) -> Option<usize> {
+    fn words(text: &str) -> Vec<String> {
+        let words =
+            text.split(|it: char| !it.is_alphanumeric() && it != '-').map(str::to_lowercase);
+        words.filter(|word| !["", "error", "integer"].contains(&word.as_str())).collect()
+    }
+    let typed = Some(words(typed)).filter(|typed| !typed.is_empty())?;
+    only(predict, |reply| words(reply) == typed)
+        .or_else(|| only(predict, |reply| typed.iter().all(|word| words(reply).contains(word))))
+}
+
+fn only(predict: &Predict, fits: impl Fn(&str) -> bool) -> Option<usize> {
+    let mut found =
+        (0..predict.options.len()).filter(|&index| fits(&predict.shown(index).join("\n")));
+    found.next().filter(|_| found.next().is_none())
 }
 
 /// The way on for a room: with a clicker nobody can choose.
@@ -124,8 +178,8 @@ pub fn show_answer(on_click: Callback<MouseEvent>) -> Html {
 /// Said beside an option, for those who do not see its colour.
 fn sign(committed: Option<usize>, right: Option<usize>, index: usize) -> Html {
     match committed {
-        _ if right == Some(index) => html! { <span class="sign">{ "the run" }</span> },
-        Some(chosen) if chosen == index => html! { <span class="sign">{ "you" }</span> },
+        _ if right == Some(index) => html! { <span class="sign">{ "Redis" }</span> },
+        Some(chosen) if chosen == index => html! { <span class="sign">{ "Your answer" }</span> },
         _ => Html::default(),
     }
 }
@@ -149,7 +203,7 @@ fn verdict(props: &Props, committed: Option<usize>) -> Html {
                 if committed.is_some() {
                     <strong>{ if is_wrong { "No. " } else { "Right. " } }</strong>
                 }
-                { "The run printed:" }
+                { "Redis answered:" }
             </p>
             { output(got) }
             if let (true, Some(never)) = (is_wrong, &choice.never) {
@@ -197,4 +251,25 @@ fn counter_run(choice: &Choice, got: &[String], came_true: bool) -> Html {
 
 fn text_of(lines: &[ExpectedLine]) -> String {
     lines.iter().map(|line| line.text.as_str()).collect::<Vec<_>>().join("\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use hashslot_core::lesson::{Block, Lesson};
+
+    use super::*;
+
+    #[test]
+    fn a_typed_reply_or_a_node_chooses_the_only_option_that_fits() {
+        let source = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 1\n\
+            misconception: M\ncluster: { masters: 3 }\n---\n\n```predict\nask: What?\n7000> GET a\n\
+            ( ) \"alice\"\n( ) (nil)\n( ) (error) MOVED 1 127.0.0.1:7001\n\
+            ( ) (error) MOVED 1 127.0.0.1:7002\n```\n";
+        let lesson = Lesson::parse("t.md", source).unwrap();
+        let Block::Predict(predict) = &lesson.blocks[0] else { panic!("{lesson:?}") };
+        let typed =
+            ["Alice", "nil", "moved 7002", "moved", "bob", ""].map(|it| option_typed(predict, it));
+        assert_eq!(typed, [Some(0), Some(1), Some(3), None, None, None]);
+        assert_eq!([7000, 7001].map(|port| option_naming(predict, port)), [None, Some(2)]);
+    }
 }

@@ -5,8 +5,21 @@ use hashslot_core::lab::Shelf;
 use hashslot_core::lesson::{Inline, Markdown, Node};
 use yew::prelude::*;
 
+use super::mention;
+
 /// How a link begins to a lesson that lies beside the page.
 const BESIDE_LINK: &str = "#file=";
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub text: Markdown,
+}
+
+/// A block of prose. As a component, it is not rendered again while the lesson goes on.
+#[component]
+pub fn Prose(props: &Props) -> Html {
+    prose(&props.text)
+}
 
 /// The blocks of a text.
 pub fn prose(text: &Markdown) -> Html {
@@ -73,8 +86,8 @@ fn inlines(parts: &[Inline]) -> Html {
 
 fn inline(part: &Inline) -> Html {
     match part {
-        Inline::Text(text) => html! { { text } },
-        Inline::Code(code) => html! { <code>{ code }</code> },
+        Inline::Text(text) => mention::words(text),
+        Inline::Code(code) => mention::code(code),
         Inline::Emphasis(parts) => html! { <em>{ inlines(parts) }</em> },
         Inline::Strong(parts) => html! { <strong>{ inlines(parts) }</strong> },
         Inline::Struck(parts) => html! { <s>{ inlines(parts) }</s> },

@@ -90,7 +90,7 @@ pub fn QuizBlock(props: &Props) -> Html {
             } else if is_open {
                 <button id={(!marked.is_empty()).then_some("primary")} class="primary commit"
                     type="submit" aria-disabled={marked.is_empty().to_string()}>
-                    { "Commit" }
+                    { "Check" }
                 </button>
             }
             if let Some((_, is_right)) = committed {

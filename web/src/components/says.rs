@@ -1,16 +1,18 @@
 //! The says line: what just happened, in one sentence that a screen reader speaks too, and the
 //! question that leads to its causes.
 
-use hashslot_core::view::Told;
+use std::rc::Rc;
+
+use hashslot_core::view::scene::{MessageKind, Party};
 use yew::prelude::*;
 
 use crate::asker::use_asker;
-use crate::lab::Ask;
+use crate::lab::{Ask, Shown};
+use crate::model::Action;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The event that is shown.
-    pub now: Option<Told>,
+    pub shown: Option<Rc<Shown>>,
     /// What could not be done; it goes before the event.
     pub trouble: Option<AttrValue>,
     /// What is to be said once that is no event; it goes before the event, too.
@@ -24,14 +26,15 @@ pub struct Props {
 #[component]
 pub fn Says(props: &Props) -> Html {
     let asker = use_asker();
-    let (tone, sentence) = match (&props.trouble, &props.forming, &props.note, &props.now) {
+    let told = props.shown.as_deref().and_then(sentence);
+    let (tone, sentence) = match (&props.trouble, &props.forming, &props.note, told) {
         (Some(trouble), ..) => ("alarm", trouble.clone()),
         (None, Some(how_far), ..) => ("note", how_far.clone()),
         (None, None, Some(note), _) => ("note", note.clone()),
-        (None, None, None, Some(told)) => ("news", told.text.clone().into()),
+        (None, None, None, Some(told)) => ("news", told.into()),
         (None, None, None, None) => ("quiet", "Nothing has happened yet.".into()),
     };
-    let position = props.now.as_ref().map(|told| told.position);
+    let position = props.shown.as_ref().and_then(|it| Some(it.now.as_ref()?.position));
     let why = asker.clone();
     let on_click = move |_: MouseEvent| {
         if let Some(position) = position {
@@ -40,6 +43,7 @@ pub fn Says(props: &Props) -> Html {
     };
     let stopper = asker.clone();
     let on_stop = move |_: MouseEvent| stopper.stop();
+    let on_terminal = move |_: MouseEvent| asker.tell(Action::ToggleTerminal);
     html! {
         <div class={classes!("says", tone)}>
             <p id="says" role="status" aria-live="polite">{ sentence }</p>
@@ -51,6 +55,33 @@ pub fn Says(props: &Props) -> Html {
             }
             <button id="why" type="button" onclick={on_click}
                 aria-disabled={position.is_none().to_string()}>{ "Why?" }</button>
+            <button id="terminal-button" type="button" title="Terminal (`)" aria-label="Terminal"
+                onclick={on_terminal}><span>{ "Terminal" }</span></button>
         </div>
     }
+}
+
+/// The sentence of the shown event. A redirect is explained, and not only quoted.
+fn sentence(shown: &Shown) -> Option<String> {
+    let told = shown.now.as_ref()?;
+    let redirect = shown
+        .scene
+        .messages
+        .last()
+        .filter(|it| it.kind == MessageKind::Redirect && it.position == told.position);
+    let explained = redirect.and_then(|message| {
+        let Party::Node(node) = message.from else { return None };
+        let [word, slot, address] = message.text.split(' ').collect::<Vec<_>>()[..] else { return None };
+        let target = address.strip_prefix("127.0.0.1:").unwrap_or(address);
+        Some(match word {
+            "ASK" => format!("Slot {slot} is moving, and {node} does not have this key. It says: ask {target}, this once."),
+            _ => format!("{node} does not serve slot {slot}, so it sends the client to {target}."),
+        })
+    });
+    // The stage shows the unnamed clients of all prompts as one.
+    let is_unnamed = told.node == "cli" || told.node.starts_with("client of ");
+    let rest = told.text.strip_prefix(&told.node).filter(|_| is_unnamed);
+    explained.or_else(|| {
+        Some(rest.map_or_else(|| told.text.clone(), |rest| format!("The client{rest}")))
+    })
 }

@@ -1,4 +1,4 @@
-//! The button that opens the Study sheet with the current run.
+//! The button that opens the Experiments sheet with the current run.
 
 use hashslot_core::study::Run;
 use hashslot_core::words::Span;
@@ -26,7 +26,7 @@ pub fn study_button(asker: &Asker, elapsed: Span) -> Html {
     };
     html! {
         <button id="study" type="button" title="Messages, experiments and exports" {onclick}>
-            { "Study" }
+            { "Experiments" }
         </button>
     }
 }

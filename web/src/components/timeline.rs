@@ -8,77 +8,61 @@ use hashslot_core::view::{Direction, Filter};
 use yew::prelude::*;
 
 use super::lanes::Lanes;
-use super::pace::PaceList;
 use super::speed::SpeedList;
 use super::spoken;
 use super::track::Track;
 use crate::asker::use_asker;
 use crate::lab::{Clock, Shown};
-use crate::model::{FarEnd, Motion, Pace};
+use crate::model::{FarEnd, Motion};
 use crate::moves::Move;
 use crate::watching::present;
 
 /// The steps: id, what it does, its sign as a path, where it leads.
-const STEPS: [(&str, &str, &str, Direction, Filter); 4] = [
-    (
-        "previous-moment",
-        "Previous moment (<)",
-        "M4 3v10M13 3L6 8l7 5z",
-        Direction::Back,
-        Filter::Moments,
-    ),
-    ("previous-event", "Previous event (,)", "M11 3L4 8l7 5z", Direction::Back, Filter::News),
-    ("next-event", "Next event (.)", "M5 3l7 5l-7 5z", Direction::Forward, Filter::News),
-    (
-        "next-moment",
-        "Next moment (>)",
-        "M12 3v10M3 3l7 5l-7 5z",
-        Direction::Forward,
-        Filter::Moments,
-    ),
+const STEPS: [(&str, &str, &str, Direction, Filter); 2] = [
+    ("previous-event", "Previous event (,)", "M10 3L5 8l5 5L5 8z", Direction::Back, Filter::Story),
+    ("next-event", "Next event (.)", "M6 3l5 5l-5 5l5 -5z", Direction::Forward, Filter::Story),
 ];
+const PLAY: &str = "M5 3l8 5l-8 5z";
+const PAUSE: &str = "M4 3h2v10H4zM10 3h2v10h-2z";
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub shown: Option<Rc<Shown>>,
     pub motion: Motion,
-    pub pace: Pace,
     pub far_end: FarEnd,
 }
 
 #[component]
 pub fn Timeline(props: &Props) -> Html {
-    let Props { shown, motion, pace, far_end } = props;
+    let Props { shown, motion, far_end } = props;
     let asker = use_asker();
     let on_move = &{
         let (asker, shown) = (asker.clone(), shown.clone());
         Callback::from(move |wanted: Move| wanted.make(&asker, shown.as_deref()))
     };
-    let (before, after) = STEPS.split_at(2);
+    let (before, after) = STEPS.split_at(1);
     let step = |&(id, name, sign, direction, filter): &(&'static str, &'static str, _, _, _)| {
         let is_at_end = match direction {
-            Direction::Forward => shown.as_ref().is_none_or(|shown| shown.is_present),
+            Direction::Forward => shown.as_ref().is_none_or(|shown| shown.is_caught_up),
             Direction::Back => shown.as_ref().is_none_or(|shown| shown.now.is_none()),
         };
-        let sign = html! {
-            <svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d={sign} /></svg>
-        };
-        control(id, name, sign, is_at_end, Move::Step(direction, filter), on_move)
+        control(id, name, icon(sign), is_at_end, Move::Step(direction, filter), on_move)
     };
     let is_away = shown.as_ref().is_some_and(|shown| shown.branch().is_some());
-    let is_behind = shown.as_ref().is_some_and(|shown| !shown.is_present);
+    let is_behind =
+        shown.as_ref().is_some_and(|shown| !shown.is_caught_up) && *motion == Motion::Still;
     let served = shown.as_deref().and_then(present);
     let is_past_of_served = served.is_none() && shown.as_ref().is_some_and(|it| it.live.is_some());
     let play = match (served.map(|served| served.clock), motion) {
         // Its clock is one for all: what stops is the cluster itself.
         (Some(Clock::Running), _) => {
-            control("play", "Pause the clock (space)", words("Pause"), false, Move::Play, on_move)
+            control("play", "Pause the clock (space)", icon(PAUSE), false, Move::Play, on_move)
         }
         (Some(Clock::Paused), _) | (None, Motion::Still) => {
-            control("play", "Play (space)", words("Play"), shown.is_none(), Move::Play, on_move)
+            control("play", "Play (space)", icon(PLAY), shown.is_none(), Move::Play, on_move)
         }
         (None, Motion::Starting | Motion::Playing) => {
-            control("play", "Pause (space)", words("Pause"), false, Move::Pause, on_move)
+            control("play", "Pause (space)", icon(PAUSE), false, Move::Pause, on_move)
         }
     };
     html! {
@@ -100,7 +84,7 @@ pub fn Timeline(props: &Props) -> Html {
                 if let Some(shown) = shown {
                     if is_behind && !is_past_of_served {
                         { control("to-present", "To the present", words("To the present"), false,
-                            Move::Seek(shown.present), on_move) }
+                            Move::CatchUp, on_move) }
                     }
                     if is_away && shown.live.is_none() {
                         { control("back-to-lesson", "Back to the lesson (Home)",
@@ -108,8 +92,6 @@ pub fn Timeline(props: &Props) -> Html {
                     }
                     if let Some(served) = served {
                         <SpeedList speed_percent={served.speed_percent} />
-                    } else {
-                        <PaceList pace={*pace} />
                     }
                 }
             </div>
@@ -131,6 +113,10 @@ fn past(is_away: bool, far_end: FarEnd) -> &'static str {
         (true, false) => "A run of your own; your clients do not notice it.",
         (false, false) => "The past; your clients keep running.",
     }
+}
+
+fn icon(path: &'static str) -> Html {
+    html! { <svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d={path} /></svg> }
 }
 
 /// A sign in words.
@@ -162,8 +148,10 @@ fn control(
 fn clock(shown: &Shown) -> Html {
     match &shown.since_fault {
         Some((fault, ago)) => html! {
-            <><strong>{ "+" }{ spoken(*ago) }</strong>{ " since " }<code>{ fault }</code></>
+            <><strong>{ "+" }{ spoken(*ago) }</strong><span>{ " since " }{ fault }</span></>
         },
-        None => html! { <><strong>{ spoken(shown.elapsed) }</strong>{ " since the start" }</> },
+        None => {
+            html! { <><strong>{ spoken(shown.elapsed) }</strong><span class="unseen">{ " since the start" }</span></> }
+        }
     }
 }

@@ -1,8 +1,8 @@
-//! The bar of the timeline: a lettered mark for each moment, and where the page is.
+//! The bar of the timeline: a mark with words for each moment and recent command, and where the page is.
 //!
 //! Moments come in bursts: a quorum, a state that changes and an election lie milliseconds apart,
 //! after seconds of silence. So the bar keeps the order and the proportions of time only as far as
-//! the letters stay apart, and the cursor moves evenly between them.
+//! the marks stay apart, and the cursor moves evenly between them.
 
 use std::rc::Rc;
 
@@ -11,15 +11,16 @@ use hashslot_core::words::Span;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::hooks::use_is_narrow;
+use super::stage::{Font, use_size};
 use crate::lab::{Mark, Shown};
 use crate::moves::Move;
 
 /// Where the bar begins and ends, in percent of its width.
 const BEGIN: f64 = 1.5;
 const END: f64 = 98.5;
-/// How far letters stay apart, if there is room, on wide screens and on narrow ones.
-const GAPS: (f64, f64) = (2.6, 4.8);
+/// How far marks stay apart if there is room, in pixels.
+const GAP: f64 = 84.0;
+const FONT: f64 = 12.0;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -30,9 +31,12 @@ pub struct Props {
 #[component]
 pub fn Track(props: &Props) -> Html {
     let shown = &props.shown;
-    let gap = if use_is_narrow() { GAPS.1 } else { GAPS.0 };
-    let places = Places::of(shown, gap);
-    let cursor = places.cursor(shown);
+    let frame = use_node_ref();
+    let width = use_size(&frame).map_or(600.0, |size| size.width);
+    let marks = marks_of(shown);
+    let places = Places::of(shown, &marks, 100.0 * GAP / width);
+    let cursor = places.cursor(shown, &marks);
+    let labels = labels(&marks, &places.marks, cursor, width);
     let bar = use_node_ref();
     // The bar is pressed, and then it follows the pointer, wherever that goes.
     let seek = {
@@ -67,30 +71,69 @@ pub fn Track(props: &Props) -> Html {
         }
     };
     let now = shown.now.as_ref().map_or("The start.", |told| told.text.as_str()).to_owned();
-    let mark = |(mark, x): (&Mark, &f64)| {
-        let is_now = shown.now.as_ref().is_some_and(|told| told.position == mark.position);
-        moment(mark, *x, gap, is_now, &props.on_move)
+    let mark = |(index, mark): (usize, &&Mark)| {
+        moment(
+            mark,
+            places.marks[index],
+            labels[index],
+            mark.position < shown.until,
+            &props.on_move,
+        )
     };
     html! {
-        <div class="track">
+        <div class="track" ref={frame}>
             <svg id="track" ref={bar} role="slider" tabindex="0" aria-label="Moment"
                 aria-valuemin={shown.begins.micros().to_string()}
                 aria-valuemax={shown.present.micros().to_string()}
                 aria-valuenow={shown.elapsed.micros().to_string()} aria-valuetext={now}
                 onpointerdown={on_press} onpointermove={on_drag}
                 onkeydown={on_key(&props.on_move)}>
-                <line class="rail" x1={percent(BEGIN)} x2={percent(END)} y1="22" y2="22" />
-                <line class="past" x1={percent(BEGIN)} x2={percent(cursor)} y1="22" y2="22" />
-                { for silences(shown, &places) }
-                { for shown.marks.iter().zip(&places.marks).map(mark) }
-                <circle class="cursor" cx={percent(cursor)} cy="22" r="6" />
+                <line class="rail" x1={percent(BEGIN)} x2={percent(END)} y1="12" y2="12" />
+                <line class="past" x1={percent(BEGIN)} x2={percent(cursor)} y1="12" y2="12" />
+                { for marks.iter().enumerate().map(mark) }
+                <circle class="cursor" cx={percent(cursor)} cy="12" r="7" />
             </svg>
-            <p class="legend" aria-hidden="true">{ for legend(&shown.marks) }</p>
         </div>
     }
 }
 
-fn moment(mark: &Mark, x: f64, gap: f64, is_now: bool, on_move: &Callback<Move>) -> Html {
+/// The moments and commands in their order, without those that would answer an open prediction.
+fn marks_of(shown: &Shown) -> Vec<&Mark> {
+    let mut marks: Vec<&Mark> = shown.marks.iter().chain(&shown.commands).collect();
+    marks.retain(|mark| shown.lesson.horizon.is_none_or(|horizon| mark.position < horizon));
+    marks.sort_by_key(|mark| mark.position);
+    marks
+}
+
+/// The centre of each mark's label in percent, or `None` if it has no room. The marks nearest to the
+/// cursor get their labels first, and minor moments last.
+fn labels(marks: &[&Mark], places: &[f64], cursor: f64, width: f64) -> Vec<Option<f64>> {
+    let mut order: Vec<usize> = (0..marks.len()).collect();
+    order.sort_by_key(|&index| {
+        let is_minor =
+            matches!(marks[index].moment, Moment::Scheduled | Moment::Refused | Moment::Down);
+        (is_minor, ((places[index] - cursor).abs() * 100.0) as u32)
+    });
+    let (mut labels, mut taken) = (vec![None; marks.len()], Vec::<(f64, f64)>::new());
+    for index in order {
+        let half = 100.0 * (Font::Sans.width(&marks[index].label, FONT) / 2.0 + 4.0) / width;
+        let centre = places[index].min(100.0 - half).max(half);
+        if half < 50.0 && taken.iter().all(|&(other, reach)| (other - centre).abs() > reach + half)
+        {
+            taken.push((centre, half));
+            labels[index] = Some(centre);
+        }
+    }
+    labels
+}
+
+fn moment(
+    mark: &Mark,
+    x: f64,
+    label: Option<f64>,
+    is_past: bool,
+    on_move: &Callback<Move>,
+) -> Html {
     let position = mark.position;
     let on_move = on_move.clone();
     let on_press = move |event: PointerEvent| {
@@ -98,68 +141,31 @@ fn moment(mark: &Mark, x: f64, gap: f64, is_now: bool, on_move: &Callback<Move>)
         on_move.emit(Move::ShowEvent(position));
     };
     html! {
-        <g class={classes!("mark", is_now.then_some("now"))} onpointerdown={on_press}
-            data-letter={mark.moment.letter()}>
+        <g class={classes!("moment", tone(mark.moment), (!is_past).then_some("ahead"))}
+            onpointerdown={on_press} data-label={mark.label.clone()}>
             <title>{ &mark.text }</title>
-            <rect x={percent(x - gap / 2.0)} y="0" width={percent(gap)} height="30" />
-            <text x={percent(x)} y="12" text-anchor="middle">{ mark.moment.letter() }</text>
-            <line x1={percent(x)} x2={percent(x)} y1="17" y2="27" />
+            <circle class="reach" cx={percent(x)} cy="12" r="10" />
+            <circle cx={percent(x)} cy="12" r="5" />
+            if let Some(label) = label {
+                <text x={percent(label)} y="35" text-anchor="middle">{ &mark.label }</text>
+            }
         </g>
     }
 }
 
-/// A silence of at least this long is named, where there is room.
-const SILENCE: Span = Span::from_secs(1);
-const SILENCE_ROOM: f64 = 14.0;
-
-/// The long silences between two moments, in which only heartbeats went.
-fn silences(shown: &Shown, places: &Places) -> Vec<Html> {
-    let pairs = places.knots.windows(2);
-    let named = pairs.filter_map(|pair| {
-        let [(t0, x0), (t1, x1)] = pair else { return None };
-        let span = Span::from_micros(t1 - t0);
-        let is_known = *t1 <= shown.present.micros();
-        (is_known && span >= SILENCE && x1 - x0 > SILENCE_ROOM).then(|| {
-            let text = format!("{} of heartbeats", super::spoken(span));
-            html! {
-                <text class="silence" x={percent((x0 + x1) / 2.0)} y="13" text-anchor="middle">
-                    { text }
-                </text>
-            }
-        })
-    });
-    named.collect()
-}
-
-/// What the letters on the bar stand for.
-fn legend(marks: &[Mark]) -> Vec<Html> {
-    let mut moments: Vec<Moment> = marks.iter().map(|mark| mark.moment).collect();
-    moments.sort();
-    moments.dedup();
-    let entry = |moment: Moment| {
-        html! { <span><b>{ moment.letter() }</b>{ "\u{a0}" }{ meaning(moment) }</span> }
-    };
-    moments.into_iter().map(entry).collect()
-}
-
-pub fn meaning(moment: Moment) -> &'static str {
+/// The class that colours a moment.
+pub fn tone(moment: Moment) -> &'static str {
     match moment {
-        Moment::Step => "your\u{a0}step",
-        Moment::Pfail => "PFAIL",
-        Moment::Fail => "FAIL",
-        Moment::Sdown => "SDOWN",
-        Moment::Odown => "ODOWN",
-        Moment::Down => "down",
-        Moment::Up => "serves\u{a0}again",
-        Moment::Scheduled => "waits\u{a0}to\u{a0}ask",
-        Moment::Handover => "hands\u{a0}over",
-        Moment::Election => "election",
-        Moment::Refused => "no\u{a0}vote",
-        Moment::Won => "new\u{a0}master",
-        Moment::Lost => "write\u{a0}lost",
-        Moment::TwoMasters => "two\u{a0}masters",
-        Moment::Stale => "stale\u{a0}read",
-        Moment::LockedTwice => "lock\u{a0}held\u{a0}twice",
+        Moment::Step | Moment::Scheduled => "tone-plain",
+        Moment::Pfail | Moment::Sdown | Moment::Refused | Moment::Stale => "tone-warn",
+        Moment::Handover | Moment::Election => "tone-accent",
+        Moment::Up | Moment::Won => "tone-good",
+        Moment::Fail
+        | Moment::Odown
+        | Moment::Down
+        | Moment::Lost
+        | Moment::TwoMasters
+        | Moment::LockedTwice => "tone-bad",
     }
 }
 
@@ -189,8 +195,8 @@ struct Places {
 }
 
 impl Places {
-    fn of(shown: &Shown, gap: f64) -> Places {
-        let times: Vec<u64> = shown.marks.iter().map(|mark| mark.elapsed.micros()).collect();
+    fn of(shown: &Shown, marks: &[&Mark], gap: f64) -> Places {
+        let times: Vec<u64> = marks.iter().map(|mark| mark.elapsed.micros()).collect();
         let present = shown.present.micros();
         let begin = shown.begins.micros();
         let marks = spread(&times, (begin, present), gap);
@@ -201,10 +207,12 @@ impl Places {
     }
 
     /// Where the page is: on the mark of the event that is shown, or at its time.
-    fn cursor(&self, shown: &Shown) -> f64 {
+    fn cursor(&self, shown: &Shown, marks: &[&Mark]) -> f64 {
         let position = shown.now.as_ref().map(|told| told.position);
-        let mut marks = shown.marks.iter().zip(&self.marks);
-        match marks.find(|(mark, _)| Some(mark.position) == position) {
+        let mut marks = marks.iter().zip(&self.marks);
+        match marks
+            .find(|(mark, _)| Some(mark.position) == position && mark.elapsed == shown.elapsed)
+        {
             Some((_, x)) => *x,
             None if shown.is_present && shown.now.is_some() => END,
             None => self.place_of(shown.elapsed.micros()),
@@ -237,17 +245,16 @@ impl Places {
 
 /// Places for times in order: in proportion, but no closer than the gap.
 fn spread(times: &[u64], (begin, present): (u64, u64), gap: f64) -> Vec<f64> {
-    let room = END - BEGIN - gap;
-    let gap = gap.min(room / times.len().max(1) as f64);
+    let gap = gap.min((END - BEGIN) / times.len().max(1) as f64);
     let scale = (END - BEGIN) / present.saturating_sub(begin).max(1) as f64;
     let place = |&time: &u64| BEGIN + time.saturating_sub(begin) as f64 * scale;
     let mut places: Vec<f64> = times.iter().map(place).collect();
-    let mut least = BEGIN + gap;
+    let mut least = BEGIN + gap / 2.0;
     for place in &mut places {
         *place = place.max(least);
         least = *place + gap;
     }
-    let mut most = END - gap;
+    let mut most = END - gap / 2.0;
     for place in places.iter_mut().rev() {
         *place = place.min(most);
         most = *place - gap;
@@ -264,14 +271,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn letters_stay_apart_and_in_order() {
+    fn marks_stay_apart_and_in_order() {
         let burst: Vec<u64> = (0..20).map(|index| 9_000_000 + index).collect();
-        let places = spread(&burst, (0, 9_000_100), GAPS.0);
-        let is_apart = |pair: &[f64]| pair[1] - pair[0] > GAPS.0 * 0.99;
+        let places = spread(&burst, (0, 9_000_100), 2.6);
+        let is_apart = |pair: &[f64]| pair[1] - pair[0] > 2.6 * 0.99;
         assert!(places.windows(2).all(is_apart), "{places:?}");
         assert!(places[0] > BEGIN && places[19] < END);
         let crowd: Vec<u64> = (0..200).collect();
-        let places = spread(&crowd, (0, 1000), GAPS.1);
+        let places = spread(&crowd, (0, 1000), 4.8);
         assert!(places.windows(2).all(|pair| pair[0] < pair[1]), "{places:?}");
     }
 

@@ -1,67 +1,43 @@
-//! A `lab` block: a console transcript that the learner runs step by step.
+//! A `lab` block: its steps as a console. The output of a step appears when the stage has shown it.
 
 use hashslot_core::lesson::{Exchange, Lab};
 use yew::prelude::*;
 
-use crate::lab::{Ask, Exchanged, RunnerAsk};
+use crate::lab::Exchanged;
 
-/// The steps of a block: those that are done with what they printed, the next one as a button, and
-/// the rest as they will come.
-pub fn transcript(
-    lab: &Lab,
-    done: &[Exchanged],
-    ask: Option<&RunnerAsk>,
-    on_do: &Callback<Ask>,
-) -> Html {
-    let next_line = match ask {
-        Some(RunnerAsk::Perform { line, .. }) => Some(*line),
-        _ => None,
-    };
-    let step = |exchange: &Exchange| {
-        let was = done.iter().find(|done| done.line == exchange.line);
-        match was {
-            Some(done) => run_step(done),
-            None if next_line == Some(exchange.line) => next_step(exchange, on_do),
-            None => later_step(exchange),
+/// `is_playing` marks the first step that is not done as the one on the stage.
+pub fn transcript(lab: &Lab, done: &[Exchanged], is_playing: bool) -> Html {
+    let find = |exchange: &Exchange| done.iter().find(|done| done.line == exchange.line);
+    let current = lab.exchanges.iter().position(|it| find(it).is_none()).filter(|_| is_playing);
+    let step = |(index, exchange): (usize, &Exchange)| {
+        let (class, printed) = match find(exchange) {
+            Some(done) => ("step done", &done.printed[..]),
+            None if current == Some(index) => ("step playing", &[][..]),
+            None => ("step later", &[][..]),
+        };
+        html! {
+            <div {class}>
+                <code class="prompt">{ exchange.action.to_string() }</code>
+                { output(printed) }
+            </div>
         }
     };
-    html! {
+    let console = html! {
         <div class="transcript" role="group" aria-label="Console">
-            { for lab.exchanges.iter().map(step) }
+            { for lab.exchanges.iter().enumerate().map(step) }
         </div>
+    };
+    match lab.is_setup() {
+        true => {
+            html! { <details class="setup"><summary>{ "Set-up" }</summary>{ console }</details> }
+        }
+        false => console,
     }
-}
-
-fn run_step(done: &Exchanged) -> Html {
-    html! {
-        <div class="step done">
-            <code class="prompt">{ &done.step }</code>
-            { output(&done.printed) }
-        </div>
-    }
-}
-
-fn next_step(exchange: &Exchange, on_do: &Callback<Ask>) -> Html {
-    let on_run = on_do.reform(|_| Ask::Continue);
-    html! {
-        <div class="step next">
-            <button id="primary" class="primary run" type="button" onclick={on_run}>
-                <span class="verb">{ "Run" }</span>
-                <code>{ exchange.action.to_string() }</code>
-            </button>
-        </div>
-    }
-}
-
-fn later_step(exchange: &Exchange) -> Html {
-    let step = exchange.action.to_string();
-    html! { <div class="step later"><code class="prompt">{ step }</code></div> }
 }
 
 /// Printed lines, as a console shows them.
 pub fn output(lines: &[String]) -> Html {
-    if lines.is_empty() {
-        return Html::default();
-    }
-    html! { <pre class="output">{ lines.join("\n") }</pre> }
+    let Some(last) = lines.last() else { return Html::default() };
+    let class = classes!("output", last.starts_with("(error)").then_some("error"));
+    html! { <pre {class}>{ lines.join("\n") }</pre> }
 }

@@ -1,4 +1,4 @@
-//! The tab "Too late?": how likely the failure of this run was, and its point of no return.
+//! The tab "Point of no return": how likely the failure of this run was at each moment.
 
 use hashslot_core::study::{Odds, OddsReport, Point};
 use yew::prelude::*;

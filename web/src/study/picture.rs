@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use crate::files;
 
-const LOOKS: [&str; 14] = [
+const LOOKS: [&str; 15] = [
     "fill",
     "fill-opacity",
     "stroke",
@@ -26,6 +26,7 @@ const LOOKS: [&str; 14] = [
     "font-size",
     "font-weight",
     "text-anchor",
+    "text-decoration",
     "visibility",
 ];
 /// A PNG has so many pixels for one of the page, unless browsers cannot paint so large a picture.

@@ -1,4 +1,4 @@
-//! The tab "Find a failure": random faults, until there is a short run for each hazard.
+//! The tab "Find a way to lose data": random faults, until each hazard has a short run.
 
 use hashslot_core::explore::{Quarry, Tactic};
 use hashslot_core::node::BrokenRule;

@@ -57,8 +57,8 @@ pub fn StudySheet(props: &Props) -> Html {
     let tabs = [
         ("messages", "Messages", of_run(|it| html! { <Messages ..it /> })),
         ("compare", "What if?", of_run(|it| html! { <Compare ..it /> })),
-        ("odds", "Too late?", of_run(|it| html! { <OddsPanel ..it /> })),
-        ("search", "Find a failure", html! { <SearchPanel /> }),
+        ("odds", "Point of no return", of_run(|it| html! { <OddsPanel ..it /> })),
+        ("search", "Find a way to lose data", html! { <SearchPanel /> }),
         ("sweep", "Many runs", html! { <SweepPanel /> }),
         ("export", "Export", of_run(|it| html! { <Export ..it /> })),
     ];
@@ -74,7 +74,7 @@ pub fn StudySheet(props: &Props) -> Html {
         html! { <section id={format!("study-{id}")} aria-label={name} {hidden}>{ panel }</section> }
     });
     html! {
-        <dialog ref={dialog} class="study" aria-label="Study" {onclick}>
+        <dialog ref={dialog} class="study" aria-label="Experiments" {onclick}>
             <header>
                 <nav aria-label="Studies">{ for buttons }</nav>
                 <button class="close" type="button" aria-label="Close">{ "\u{d7}" }</button>

@@ -48,7 +48,9 @@ pub struct Props {
 
 #[component]
 pub fn Dock(props: &Props) -> Html {
-    let Some(shown) = props.shown.clone() else { return Html::default() };
+    let Some(shown) = props.shown.clone().filter(|_| props.tab.is_some()) else {
+        return Html::default();
+    };
     let masters = props.masters.max(1);
     let column = if shown.live.is_some() { "Cluster" } else { "Lesson" };
     let content = props.tab.map(|tab| match tab {

@@ -13,10 +13,10 @@ use crate::model::{Action, Tab};
 const TABS: [(Option<Tab>, &str); 6] = [
     (None, "Lesson"),
     (Some(Tab::Events), "Events"),
-    (Some(Tab::Beliefs), "Beliefs"),
+    (Some(Tab::Beliefs), "Node views"),
     (Some(Tab::Why), "Why"),
     (Some(Tab::Slots), "Slots"),
-    (Some(Tab::Writes), "Writes"),
+    (Some(Tab::Writes), "Data"),
 ];
 
 #[derive(Properties, PartialEq)]
@@ -41,13 +41,9 @@ pub fn Tabs(props: &Props) -> Html {
             focus(next);
         }
     };
-    let on_terminal = {
-        let asker = asker.clone();
-        move |_: MouseEvent| asker.tell(Action::ToggleTerminal)
-    };
     let on_close = move |_: MouseEvent| {
         asker.tell(Action::OpenTab(None));
-        focus(open);
+        focus_id("why");
     };
     use_effect_with(open, |open| {
         // On a narrow screen the strip scrolls.
@@ -66,9 +62,6 @@ pub fn Tabs(props: &Props) -> Html {
                     html! { <One {tab} {name} {open} /> }
                 }) }
             </div>
-            // Where the top line has no room for it.
-            <button class="to-terminal" type="button" onclick={on_terminal}
-                aria-label="Terminal">{ ">_" }</button>
             if open.is_some() {
                 <button class="close" type="button" aria-label="Close the dock"
                     onclick={on_close}>{ "\u{d7}" }</button>
@@ -102,8 +95,7 @@ fn One(props: &OneProps) -> Html {
 
 /// The id of a tab's button.
 pub fn id_of(tab: Option<Tab>) -> String {
-    let name = TABS.iter().find(|(known, _)| *known == tab).map_or("", |(_, name)| name);
-    format!("tab-{}", name.to_ascii_lowercase())
+    tab.map_or("tab-lesson".to_owned(), |tab| format!("tab-{tab:?}").to_ascii_lowercase())
 }
 
 /// The tab to which a key leads. The lesson is only reached where its button can be seen.
@@ -134,7 +126,13 @@ fn focused() -> Option<usize> {
 }
 
 fn focus(tab: Option<Tab>) {
-    if let Some(element) = element(tab) {
+    focus_id(&id_of(tab));
+}
+
+fn focus_id(id: &str) {
+    if let Some(element) =
+        document().get_element_by_id(id).and_then(|it| it.dyn_into::<HtmlElement>().ok())
+    {
         // A button that is gone needs no focus.
         let _ = element.focus();
     }

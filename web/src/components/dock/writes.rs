@@ -181,7 +181,7 @@ fn streams(streams: &[Stream]) -> Html {
     };
     html! {
         <section>
-            <h3>{ "Streams" }</h3>
+            <h3>{ "Replication" }</h3>
             <p class="hint">{ "A master numbers the bytes that it sends to its replicas." }</p>
             <table class="streams">
                 <thead><tr>

@@ -9,8 +9,8 @@ use hashslot_core::view::{NodeOnStage, Stage, Truth};
 use hashslot_core::words::SlotRange;
 use yew::AttrValue;
 
-use super::node::said_role;
-use super::opinions;
+use super::card::said_role;
+use super::layers::flag_name;
 
 /// Which menu is open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -66,12 +66,16 @@ pub fn of_node(stage: &Stage, ports: &[u16], port: u16) -> Vec<Item> {
     }
     eyes.push(item("Why is it in this state?", Deed::Why(port)));
     let offered: &[(&str, &str)] = match truth {
-        Some(Truth::Running) => &[("Kill", "kill"), ("Crash", "crash"), ("Pause", "pause")],
-        Some(Truth::Paused) => &[("Resume", "resume"), ("Kill", "kill"), ("Crash", "crash")],
+        Some(Truth::Running) => {
+            &[("Stop process", "kill"), ("Power off", "crash"), ("Pause", "pause")]
+        }
+        Some(Truth::Paused) => {
+            &[("Resume", "resume"), ("Stop process", "kill"), ("Power off", "crash")]
+        }
         Some(Truth::Gone) => &[("Restart", "restart")],
         None => &[
-            ("Kill", "kill"),
-            ("Crash", "crash"),
+            ("Stop process", "kill"),
+            ("Power off", "crash"),
             ("Restart", "restart"),
             ("Pause", "pause"),
             ("Resume", "resume"),
@@ -152,13 +156,13 @@ pub fn facts(stage: &Stage, node: &NodeOnStage) -> Vec<(&'static str, String)> {
     let truth = match node.truth {
         Truth::Running => "runs",
         Truth::Paused => "is paused",
-        Truth::Gone => "is gone",
+        Truth::Gone => "is stopped",
     };
     let mut facts = Vec::new();
     match (is_known, node.opinions.first()) {
         (true, _) => facts.push(("process", truth.to_owned())),
         (false, Some(opinion)) => {
-            let held = opinions::name(opinion.opinion).to_owned();
+            let held = flag_name(opinion.opinion).to_owned();
             facts.push(("believed to be", held));
         }
         (false, None) => {}

@@ -1,421 +1,318 @@
-//! Where everything stands on the stage.
+//! The places of everything on the stage. One unit is one CSS pixel.
 //!
-//! The problem: one to a hundred nodes, on a phone or on a wall, must be told apart and read, and
-//! the way of a message must not run through a third node. The idea: measures are tried from large
-//! to small, and the first at which nothing overlaps is taken: whole strips of opinions while they
-//! have room, then a count, then a mere ring of small shapes.
-//!
-//! Two forms: the ring ([`super::ring`]), with slot 0 so placed that the first shard is at the
-//! top; and, where there is no room for it, rows ([`super::rows`]): the slots as a bar, owners
-//! below it, their followers below those.
+//! From the top: clients, a lane for their messages, the bar of slots, masters, replicas. Places
+//! depend on the size of the stage and on the columns, never on the contents of a card, so nothing
+//! moves while keys come and go.
 
 use std::collections::BTreeMap;
-use std::f64::consts::PI;
 
+use hashslot_core::view::scene::DETAILED_NODES_MAX;
 use hashslot_core::words::SLOT_COUNT;
 
-use super::plane::{Area, Curve, Place, Size};
-use super::seating::{Seat, Seating};
-use super::{ring, rows};
+use super::columns::{Columns, Seat};
+use super::plane::{Area, Place, Size};
 
-/// How the stage is laid out.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Form {
-    Ring { centre: Place, radius: f64 },
-    Rows,
+/// What besides the nodes needs room.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Needs {
+    pub has_bar: bool,
+    pub has_clients: bool,
+    /// Whether client cards have more than a header.
+    pub has_client_rows: bool,
 }
 
-/// How the opinions of a node are shown.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Strip {
-    /// One mark for each other node.
-    Marks { per_row: usize, rows: usize, pitch: f64 },
-    /// How many think ill of it, below it.
-    Badge,
-    /// The same at its corner, as there is no room below.
-    Corner,
+/// How much of a node is drawn.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Density {
+    Cards,
+    /// The port only.
+    Tiles,
+    /// No text. The chosen shard is drawn as cards below.
+    Cells,
 }
 
-/// Above this many nodes there is a count instead of marks, and no line for every two nodes.
-pub const MARKS_MAX: usize = 9;
-/// From a node to its strip, and how high a row of marks with its digits is.
-pub const STRIP_GAP: f64 = 6.0;
-pub const STRIP_ROW: f64 = 32.0;
-/// Smaller than this, the label has no room inside.
-pub const LABEL_INSIDE: f64 = 13.0;
-/// How long a label is that stands outside.
-pub const LABEL: f64 = 32.0;
-
-/// Where the port of a node is written.
+/// The sizes within a card.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Label {
-    Inside,
-    /// Beyond the node, away from its neighbours.
-    Outside,
-    Under,
-    /// There are too many.
-    Nowhere,
+pub struct Metrics {
+    pub font: f64,
+    pub header: f64,
+    /// The distance between two rows.
+    pub pitch: f64,
+    pub padding: f64,
 }
 
-/// The sizes of all nodes.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Measures {
-    /// Half the side of a master's square, and the radius of a replica's circle.
-    pub half: f64,
-    pub strip: Strip,
-    pub label: Label,
-}
+impl Metrics {
+    const LARGE: Metrics = Metrics { font: 13.0, header: 38.0, pitch: 28.0, padding: 11.0 };
+    const MEDIUM: Metrics = Metrics { font: 12.0, header: 29.0, pitch: 22.0, padding: 8.0 };
+    const SMALL: Metrics = Metrics { font: 11.0, header: 24.0, pitch: 19.0, padding: 5.0 };
 
-impl Measures {
-    /// Nodes of this size; `small` is where the label is if it has no room inside.
-    pub fn new(half: f64, strip: Strip, small: Label) -> Measures {
-        let label = if half >= LABEL_INSIDE { Label::Inside } else { small };
-        Measures { half, strip, label }
+    /// The height of a card with this many rows.
+    pub fn height(&self, rows: usize) -> f64 {
+        self.header + if rows == 0 { 0.0 } else { rows as f64 * self.pitch + self.padding }
     }
 
-    /// What a node at this place covers.
-    pub fn area(&self, place: Place) -> Area {
-        let shape = Area::around(place, self.half, self.half).grown(2.0);
-        match self.strip {
-            Strip::Marks { per_row, rows, pitch } => {
-                let half = per_row as f64 * pitch / 2.0 + 4.0;
-                let bottom = place.y + self.half + STRIP_GAP + rows as f64 * STRIP_ROW;
-                shape.with(Area { left: place.x - half, right: place.x + half, bottom, ..shape })
-            }
-            Strip::Badge => Area { bottom: shape.bottom + 17.0, ..shape },
-            Strip::Corner if self.label == Label::Under => {
-                shape.with(Area::around(place, 14.0, self.half).moved(0.0, 13.0))
-            }
-            Strip::Corner => shape,
-        }
+    /// How many rows fit into a card of this height.
+    pub fn rows(&self, height: f64) -> usize {
+        ((height - self.header - self.padding + 0.01) / self.pitch).max(0.0) as usize
     }
 }
 
-/// Where a node stands.
+/// The room of a node.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Spot {
-    pub place: Place,
+    pub area: Area,
     pub hue: Option<u16>,
-    /// The direction of a label that is outside, from the top and clockwise: away from the middle;
-    /// inwards, where followers are outside.
-    pub label: f64,
+    /// 0 for the top of its column.
+    pub row: usize,
 }
-
-/// What is placed before the nodes: the corner with the tools, and the line that says who looks.
-pub const TOOLS: Size = Size { width: 236.0, height: 44.0 };
-const CAPTION: f64 = 30.0;
-
-/// How far ways are bent, the straightest first, as parts of their length.
-const BENDS: [f64; 7] = [0.0, 0.12, 0.22, 0.34, 0.48, 0.64, 0.8];
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Layout {
     pub size: Size,
-    pub form: Form,
-    pub measures: Measures,
+    pub density: Density,
+    pub metrics: Metrics,
     pub spots: BTreeMap<u16, Spot>,
-    /// Where a client stands.
-    pub client: Place,
-    top: f64,
-    /// The way between every two nodes, lower port first, as long as there are few.
-    ways: BTreeMap<(u16, u16), Curve>,
+    /// The band of the client cards.
+    pub clients: Area,
+    pub bar: Area,
+    /// The band of the chosen shard's cards, among [`Density::Cells`].
+    pub detail: Area,
+    /// The distance between two columns.
+    pub gutter: f64,
+    /// Whether all columns stand side by side, so that each can be joined to its slots.
+    pub is_one_band: bool,
 }
 
-/// Who stands where, as one of the forms found it.
-pub struct Found {
-    pub form: Form,
-    pub measures: Measures,
-    pub places: Vec<(Seat, Place)>,
-    pub client: Place,
-}
+const NARROW: f64 = 620.0;
+const WIDTH_MAX: f64 = 1_240.0;
+const CARD_WIDTHS: (f64, f64) = (60.0, 290.0);
+const MASTER_ROWS_MAX: usize = 6;
+const REPLICA_ROWS_MAX: usize = 4;
+const TILED_NODES_MAX: usize = 60;
+/// The sizes of tiles and cells, in the order in which they are tried.
+const TILES: [(f64, f64); 9] = [
+    (84.0, 40.0),
+    (64.0, 32.0),
+    (50.0, 26.0),
+    (38.0, 20.0),
+    (26.0, 20.0),
+    (18.0, 15.0),
+    (12.0, 11.0),
+    (8.0, 7.0),
+    (4.0, 4.0),
+];
+/// A narrower tile has no room for its port.
+pub const LABELLED_MIN: f64 = 36.0;
 
 impl Layout {
-    pub fn of(seating: &Seating, size: Size) -> Layout {
-        let room = Area::of(size).grown(-8.0);
-        let is_wide = size.width >= 460.0 && size.height >= 300.0;
-        let found = is_wide.then(|| ring::place(seating, Area { top: CAPTION, ..room })).flatten();
-        let found = found.unwrap_or_else(|| rows::place(seating, room));
-        let centre = match found.form {
-            Form::Ring { centre, .. } => centre,
-            Form::Rows => Place::new(size.width / 2.0, -size.height),
+    pub fn of(columns: &Columns, needs: Needs, size: Size) -> Layout {
+        let is_narrow = size.width < NARROW;
+        let depth = columns.0.iter().map(Vec::len).max().unwrap_or(1);
+        let metrics = match size.height {
+            height if is_narrow || height < 380.0 => Metrics::SMALL,
+            height if height < 600.0 || depth > 2 => Metrics::MEDIUM,
+            _ => Metrics::LARGE,
         };
-        let are_inward: Vec<u16> = match seating.groups.iter().any(|it| !it.followers.is_empty()) {
-            true => seating.groups.iter().map(|group| group.owner.port).collect(),
-            false => Vec::new(),
+        let ease = ((size.height - 150.0 * depth as f64 - 120.0) / 380.0).clamp(0.0, 1.0);
+        let eased = |least: f64, most: f64| (least + (most - least) * ease).round();
+        let margin = if is_narrow { 10.0 } else { (size.width * 0.04).min(48.0) };
+        let margin = margin.max((size.width - WIDTH_MAX) / 2.0).round();
+        let (left, right) = (margin, size.width - margin);
+        let band = |top: f64, height: f64| Area { left, top, right, bottom: top + height };
+
+        let top = if is_narrow { 6.0 } else { eased(40.0, 48.0) };
+        let client_rows =
+            if needs.has_client_rows { 1 + usize::from(size.height > 420.0) } else { 0 };
+        let mut clients =
+            band(top, if needs.has_clients { metrics.height(client_rows) } else { 0.0 });
+        if is_narrow {
+            // The button of the layers stands in the corner.
+            (clients.left, clients.right) = (left, right - 40.0);
+        }
+        let lane = match (needs.has_clients, needs.has_bar) {
+            (true, true) => eased(58.0, 112.0),
+            (true, false) => eased(44.0, 90.0),
+            (false, _) => eased(if is_narrow { 42.0 } else { 24.0 }, 44.0),
         };
-        let spot = |&(seat, place): &(Seat, Place)| {
-            let outward = (place.x - centre.x).atan2(centre.y - place.y);
-            let turn = if are_inward.contains(&seat.port) { PI } else { 0.0 };
-            (seat.port, Spot { place, hue: seat.hue, label: outward + turn })
-        };
+        let bar = band(clients.bottom + lane, if needs.has_bar { metrics.font + 9.0 } else { 0.0 });
+        let funnel = eased(if is_narrow { 12.0 } else { 26.0 }, 48.0);
+        let room = Area { left, right, top: bar.bottom + funnel, bottom: size.height - 8.0 };
         let mut layout = Layout {
             size,
-            form: found.form,
-            measures: found.measures,
-            spots: found.places.iter().map(spot).collect(),
-            client: found.client,
-            top: seating.top,
-            ways: BTreeMap::default(),
+            density: Density::Cards,
+            metrics,
+            spots: BTreeMap::new(),
+            clients,
+            bar,
+            detail: Area::default(),
+            gutter: 0.0,
+            is_one_band: true,
         };
-        if layout.spots.len() <= MARKS_MAX {
-            layout.ways = layout.all_ways();
+        let gap = eased(if is_narrow { 16.0 } else { 28.0 }, 64.0);
+        if columns.seats().count() > DETAILED_NODES_MAX || !layout.place_cards(columns, room, gap) {
+            layout.place_tiles(columns, room);
         }
         layout
     }
 
-    pub fn spot(&self, port: u16) -> Option<Spot> {
-        self.spots.get(&port).copied()
+    /// Whether the cards fit.
+    fn place_cards(&mut self, columns: &Columns, room: Area, gap: f64) -> bool {
+        let (count, metrics) = (columns.0.len().max(1) as f64, self.metrics);
+        let depth = columns.0.iter().map(Vec::len).max().unwrap_or(1);
+        let gutter = if self.size.width < NARROW { 10.0 } else { room.width() / count * 0.15 };
+        self.gutter = gutter.min(60.0).round();
+        let width =
+            ((room.width() - self.gutter * (count - 1.0)) / count).min(CARD_WIDTHS.1).floor();
+        let spare = room.height() - gap * (depth - 1) as f64 - metrics.header * depth as f64;
+        if width < CARD_WIDTHS.0 || spare < 0.0 {
+            return false;
+        }
+        let rows = ((spare - metrics.padding * depth as f64) / metrics.pitch).max(0.0) as usize;
+        let below = (rows * 9 / 10 / depth).min(REPLICA_ROWS_MAX);
+        let heights = [(rows - below * (depth - 1)).min(MASTER_ROWS_MAX), below];
+        let heights = heights.map(|rows| metrics.height(rows));
+        // Each column is centred in its share of the width, below its part of the bar.
+        let step = match count {
+            1.0 => 0.0,
+            _ => ((room.width() - width) / (count - 1.0)).min(room.width() / count + self.gutter),
+        };
+        let first = room.left + (room.width() - width - step * (count - 1.0)) / 2.0;
+        for (index, column) in columns.0.iter().enumerate() {
+            let (left, mut top) = ((first + step * index as f64).round(), room.top);
+            for (row, &seat) in column.iter().enumerate() {
+                let height = heights[row.min(1)];
+                self.seat(seat, Area::at(left, top, width, height), row);
+                top += height + gap;
+            }
+        }
+        true
     }
 
-    /// What a node covers.
+    fn place_tiles(&mut self, columns: &Columns, mut room: Area) {
+        let count = columns.seats().count();
+        self.density = if count > TILED_NODES_MAX { Density::Cells } else { Density::Tiles };
+        if self.density == Density::Cells && room.height() > 2.5 * self.metrics.height(2) {
+            self.detail = Area { top: room.bottom - self.metrics.height(2), ..room };
+            room.bottom = self.detail.top - 10.0;
+        }
+        let singles = Columns(columns.seats().map(|seat| vec![seat]).collect());
+        let sizes = || TILES.into_iter();
+        let mut tries = sizes().map(|it| (columns, it)).chain(sizes().map(|it| (&singles, it)));
+        if !tries.any(|(columns, tile)| self.place_bands(columns, room, tile, false)) {
+            self.place_bands(&singles, room, TILES[TILES.len() - 1], true);
+        }
+    }
+
+    /// Wraps the columns into bands of tiles; whether they fit.
+    fn place_bands(&mut self, columns: &Columns, room: Area, tile: (f64, f64), must: bool) -> bool {
+        let ((width, height), count) = (tile, columns.0.len().max(1));
+        let depth = columns.0.iter().map(Vec::len).max().unwrap_or(1) as f64;
+        let space = (height / 6.0).ceil();
+        let bands = count.div_ceil((((room.width() + space) / (width + space)) as usize).max(1));
+        let band_height = depth * (height + space) + 2.0 * space;
+        if bands as f64 * band_height - 3.0 * space > room.height() && !must {
+            return false;
+        }
+        let per_band = count.div_ceil(bands);
+        let step = room.width() / per_band as f64;
+        (self.gutter, self.is_one_band) = (step - width, bands == 1);
+        for (index, column) in columns.0.iter().enumerate() {
+            let left = room.left + step * (index % per_band) as f64 + self.gutter / 2.0;
+            for (row, &seat) in column.iter().enumerate() {
+                let top = (index / per_band) as f64 * band_height + row as f64 * (height + space);
+                self.seat(seat, Area::at(left.round(), room.top + top, width, height), row);
+            }
+        }
+        true
+    }
+
+    fn seat(&mut self, seat: Seat, area: Area, row: usize) {
+        self.spots.insert(seat.port, Spot { area, hue: seat.hue, row });
+    }
+
     pub fn area(&self, port: u16) -> Option<Area> {
-        self.spot(port).map(|spot| self.measures.area(spot.place))
+        self.spots.get(&port).map(|spot| spot.area)
+    }
+
+    pub fn hue(&self, port: u16) -> Option<u16> {
+        self.spots.get(&port)?.hue
+    }
+
+    pub fn is_narrow(&self) -> bool {
+        self.size.width < NARROW
+    }
+
+    /// The x coordinate at which a slot begins.
+    pub fn slot_x(&self, slot: u32) -> f64 {
+        self.bar.left + self.bar.width() * f64::from(slot) / f64::from(SLOT_COUNT)
     }
 
     /// The nearest node in a direction.
     pub fn neighbour(&self, port: u16, x: f64, y: f64) -> Option<u16> {
-        let from = self.spot(port)?.place;
+        let corner = |area: Area| Place::new(area.left, area.top);
+        let from = corner(self.area(port)?);
         let cost = |place: Place| {
             let (dx, dy) = (place.x - from.x, place.y - from.y);
             let (ahead, aside) = (dx * x + dy * y, (dx * y).abs() + (dy * x).abs());
-            (ahead > 1.0 && aside <= 2.5 * ahead).then_some(ahead + 2.0 * aside)
+            (ahead > 1.0).then_some(ahead + 4.0 * aside)
         };
-        let costs = self.spots.iter().filter_map(|(&port, spot)| Some((port, cost(spot.place)?)));
+        let costs =
+            self.spots.iter().filter_map(|(&port, it)| Some((port, cost(corner(it.area))?)));
         costs.min_by(|a, b| a.1.total_cmp(&b.1)).map(|(port, _)| port)
-    }
-
-    /// What a node covers, its shape and its strip apart; whoever is no node is the client.
-    pub fn parts(&self, port: Option<u16>) -> Vec<Area> {
-        let Some(spot) = port.and_then(|port| self.spot(port)) else {
-            return vec![Area::around(self.client, 38.0, 18.0)];
-        };
-        let whole = self.measures.area(spot.place);
-        let half = self.measures.half + 4.0;
-        vec![
-            Area::around(spot.place, half, half),
-            Area { top: spot.place.y + half, ..whole.grown(2.0) },
-        ]
-    }
-
-    /// The port behind a name; whoever is no node is a client.
-    pub fn node(&self, name: &str) -> Option<u16> {
-        name.parse().ok().filter(|port| self.spots.contains_key(port))
-    }
-
-    pub fn hue(&self, port: u16) -> Option<u16> {
-        self.spot(port).and_then(|spot| spot.hue)
-    }
-
-    /// The way from a node, or a client, to another, from border to border.
-    pub fn way(&self, from: &str, to: &str) -> Curve {
-        let (from, to) = (self.node(from), self.node(to));
-        let whole = match (from, to) {
-            (Some(from), Some(to)) => self.whole_way(from, to),
-            _ => {
-                let place = |port| self.spot(port).map_or(self.client, |spot| spot.place);
-                let ends = (from.map_or(self.client, place), to.map_or(self.client, place));
-                Curve::straight(ends.0, ends.1)
-            }
-        };
-        whole.between(&self.parts(from), &self.parts(to))
-    }
-
-    /// The way between the middles of two nodes.
-    pub fn whole_way(&self, from: u16, to: u16) -> Curve {
-        let is_back = from > to;
-        let (one, other) = if is_back { (to, from) } else { (from, to) };
-        let way = self.ways.get(&(one, other)).copied().unwrap_or_else(|| {
-            let place = |port| self.spot(port).map_or(self.client, |spot| spot.place);
-            self.chord(place(one), place(other))
-        });
-        if is_back { way.back() } else { way }
-    }
-
-    /// Where a slot is on the ring (its angle, from the top, clockwise) or on the bar (its x).
-    pub fn along(&self, slot: f64) -> f64 {
-        let part = slot / f64::from(SLOT_COUNT);
-        match self.form {
-            Form::Ring { .. } => ring::angle(part, self.top),
-            Form::Rows => 10.0 + part * (self.size.width - 20.0),
-        }
-    }
-
-    /// Among many nodes a way is drawn in towards the middle, past those that stand between.
-    fn chord(&self, from: Place, to: Place) -> Curve {
-        match self.form {
-            Form::Rows => Curve::straight(from, to),
-            Form::Ring { centre, .. } => {
-                let bend = from.toward(to, 0.5).toward(centre, 0.35);
-                Curve { from, bend, to }
-            }
-        }
-    }
-
-    /// Between every two nodes the straightest way that runs through no third one.
-    fn all_ways(&self) -> BTreeMap<(u16, u16), Curve> {
-        let mut ways = BTreeMap::default();
-        for (&one, from) in self.spots.iter() {
-            for (&other, to) in self.spots.iter().filter(|(other, _)| **other > one) {
-                let mut others: Vec<Area> = Vec::new();
-                for (&port, spot) in self.spots.iter() {
-                    if port != one && port != other {
-                        others.push(self.measures.area(spot.place).grown(2.0));
-                    }
-                }
-                let is_free = |way: &Curve| others.iter().all(|&area| way.avoids(area));
-                let inside = self.inward(from.place, to.place);
-                let bends = BENDS.into_iter();
-                let bent = |part: f64| [part * inside, -part * inside];
-                let mut tried =
-                    bends.flat_map(bent).map(|part| Curve::bent(from.place, to.place, part));
-                let way = tried.find(is_free);
-                let way = way.unwrap_or_else(|| Curve::straight(from.place, to.place));
-                ways.insert((one, other), way);
-            }
-        }
-        ways
-    }
-
-    /// The sign of the bend that leads towards the middle.
-    fn inward(&self, from: Place, to: Place) -> f64 {
-        let centre = match self.form {
-            Form::Ring { centre, .. } => centre,
-            Form::Rows => Place::new(self.size.width / 2.0, self.size.height / 2.0),
-        };
-        let (one, other) = (Curve::bent(from, to, 0.3), Curve::bent(from, to, -0.3));
-        if one.bend.distance(centre) <= other.bend.distance(centre) { 1.0 } else { -1.0 }
     }
 }
 
-/// Whether any two of many areas overlap.
-pub fn is_crowded(areas: &mut [Area]) -> bool {
-    areas.sort_by(|a, b| a.left.total_cmp(&b.left));
-    areas.iter().enumerate().any(|(index, one)| {
-        let near = areas[index + 1..].iter().take_while(|other| other.left < one.right);
-        near.into_iter().any(|other| one.overlaps(*other))
-    })
+/// `count` areas side by side, centred in a band and no wider than a card.
+pub fn side_by_side(band: Area, count: usize) -> impl Iterator<Item = Area> {
+    let (gap, cards) = (if band.width() < NARROW { 6.0 } else { 14.0 }, count.max(1) as f64);
+    let width = ((band.width() - gap * (cards - 1.0)) / cards).min(CARD_WIDTHS.1).floor();
+    let first = (band.left + (band.width() - width * cards - gap * (cards - 1.0)) / 2.0).round();
+    (0..count)
+        .map(move |it| Area::at(first + (width + gap) * it as f64, band.top, width, band.height()))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::seating::{Group, Seating};
-    use super::super::tests::shown;
     use super::*;
 
-    const DESKTOP: Size = Size { width: 1000.0, height: 660.0 };
-    const TABLET: Size = Size { width: 584.0, height: 520.0 };
-    const PHONE: Size = Size { width: 390.0, height: 340.0 };
+    const ALL: Needs = Needs { has_bar: true, has_clients: true, has_client_rows: true };
+    const SIZES: [(f64, f64); 4] =
+        [(1020.0, 726.0), (946.0, 480.0), (390.0, 340.0), (683.0, 240.0)];
 
-    /// A cluster of so many masters with so many replicas each.
-    fn cluster(masters: u16, replicas: u16) -> Seating {
-        let seat = |port: u16| Seat { port: 7000 + port, hue: Some(port % masters) };
-        let group = |index: u16| Group {
-            owner: seat(index),
-            middle: (f64::from(index) + 0.5) / f64::from(masters),
-            followers: (1..=replicas).map(|round| seat(index + round * masters)).collect(),
-        };
-        Seating {
-            groups: (0..masters).map(group).collect(),
-            guests: Vec::new(),
-            top: 0.5 / f64::from(masters),
-            count: usize::from(masters * (replicas + 1)),
-            known: usize::from(masters * (replicas + 1)),
-        }
-    }
-
-    fn assert_apart(layout: &Layout, what: &str) {
-        let mut areas: Vec<Area> = layout.spots.keys().filter_map(|&it| layout.area(it)).collect();
-        let stage = Area::of(layout.size);
-        for area in &areas {
-            assert!(area.lies_in(stage), "{what}: {area:?} sticks out of {stage:?}");
-        }
-        if matches!(layout.measures.strip, Strip::Marks { .. }) {
-            assert!(!is_crowded(&mut areas), "{what}: {areas:?}");
-        }
-        let places: Vec<Place> = layout.spots.values().map(|spot| spot.place).collect();
-        for (index, one) in places.iter().enumerate() {
-            let near = |other: &Place| one.distance(*other) < 2.0 * layout.measures.half;
-            assert!(!places[index + 1..].iter().any(near), "{what}: near {one:?}");
-        }
+    fn layout(masters: u16, replicas: u16, (width, height): (f64, f64)) -> Layout {
+        let seat = |index, row| Seat { port: 7000 + index + row * masters, hue: Some(index) };
+        let column = |index| (0..=replicas).map(|row| seat(index, row)).collect();
+        Layout::of(&Columns((0..masters).map(column).collect()), ALL, Size { width, height })
     }
 
     #[test]
-    fn nodes_never_overlap_and_never_stick_out() {
-        let clusters =
-            [(1, 0), (2, 0), (3, 0), (3, 1), (3, 2), (4, 1), (5, 1), (6, 1), (10, 1), (20, 0)];
-        let large = [(10, 9), (34, 2), (50, 1), (100, 0), (33, 2), (200, 0)];
-        for (masters, replicas) in clusters.into_iter().chain(large) {
-            let seating = cluster(masters, replicas);
-            for size in [DESKTOP, TABLET, PHONE, Size { width: 390.0, height: 260.0 }] {
-                let layout = Layout::of(&seating, size);
-                let what = format!("{masters} x {replicas} on {size:?}: {:?}", layout.measures);
-                assert_eq!(layout.spots.len(), seating.count, "{what}");
-                assert_apart(&layout, &what);
+    fn nodes_never_overlap_and_never_leave_the_stage() {
+        let clusters = [(1, 0), (3, 1), (3, 2), (6, 1), (1, 9), (20, 2), (1, 50), (150, 1)];
+        for ((masters, replicas), size) in
+            clusters.iter().flat_map(|&it| SIZES.map(|size| (it, size)))
+        {
+            let layout = layout(masters, replicas, size);
+            let areas: Vec<Area> = layout.spots.values().map(|spot| spot.area).collect();
+            assert_eq!(areas.len(), usize::from(masters * (replicas + 1)));
+            for (index, area) in areas.iter().enumerate() {
+                assert!(area.lies_in(Area::of(layout.size)), "{masters}x{replicas} at {size:?}");
+                assert!(!areas[..index].iter().any(|other| other.overlaps(*area)));
             }
         }
     }
 
     #[test]
-    fn a_common_cluster_has_large_nodes_whole_strips_and_a_ring() {
-        for size in [DESKTOP, TABLET] {
-            let layout = Layout::of(&cluster(3, 1), size);
-            let Form::Ring { radius, .. } = layout.form else { panic!("there is room for a ring") };
-            assert!(radius > 120.0 && layout.measures.half >= 26.0, "{radius} {size:?}");
-            assert!(matches!(layout.measures.strip, Strip::Marks { rows: 1, .. }));
-        }
-        let phone = Layout::of(&cluster(3, 1), PHONE);
-        assert!(matches!(phone.measures.strip, Strip::Marks { .. }) && phone.form == Form::Rows);
-        assert!(Layout::of(&cluster(20, 1), DESKTOP).measures.label == Label::Inside);
+    fn the_density_follows_the_number_of_nodes() {
+        let density = |masters| layout(masters, 1, SIZES[0]).density;
+        assert_eq!([6, 7, 30, 31].map(density), {
+            use Density::*;
+            [Cards, Tiles, Tiles, Cells]
+        });
     }
 
     #[test]
-    fn the_first_shard_is_at_the_top_and_replicas_are_beside_their_masters() {
-        let layout = Layout::of(&cluster(3, 1), DESKTOP);
-        let place = |port| layout.spot(port).unwrap().place;
-        let Form::Ring { centre, radius } = layout.form else { panic!("there is room for a ring") };
-        assert!((place(7000).x - centre.x).abs() < 1.0);
-        for (replica, master) in [(7003, 7000), (7004, 7001), (7005, 7002)] {
-            assert!((place(master).distance(centre) - radius).abs() < 1.0, "it is on the ring");
-            assert!(place(replica).distance(centre) > radius + 20.0, "it is outside");
-            for other in [7000, 7001, 7002] {
-                let is_nearest =
-                    place(replica).distance(place(master)) <= place(replica).distance(place(other));
-                assert!(is_nearest, "{replica} is nearest to {master}");
-            }
-        }
-    }
-
-    #[test]
-    fn no_way_between_few_nodes_runs_through_a_third() {
-        for (masters, replicas) in [(3, 0), (3, 1), (4, 1)] {
-            let layout = Layout::of(&cluster(masters, replicas), DESKTOP);
-            for (&(one, other), way) in layout.ways.iter() {
-                for &port in layout.spots.keys().filter(|&&port| port != one && port != other) {
-                    let third = layout.area(port).unwrap();
-                    assert!(way.avoids(third), "{one}-{other} runs through {port}");
-                }
-            }
-        }
-    }
-
-    #[test]
-    fn real_clusters_of_all_sizes_have_a_place_for_everybody() {
-        for lines in [vec![], vec!["$ add node 7006", "$ add node 7007"]] {
-            let (shown, founding) = shown(3, 1, &lines);
-            let seating = Seating::of(&shown.stage, &founding);
-            let layout = Layout::of(&seating, DESKTOP);
-            assert_eq!(layout.spots.len(), shown.stage.nodes.len());
-            assert_apart(&layout, "with guests");
-        }
-    }
-
-    #[test]
-    fn clients_stand_in_the_middle() {
-        let layout = Layout::of(&cluster(3, 1), DESKTOP);
-        let Form::Ring { centre, .. } = layout.form else { panic!("there is room for a ring") };
-        assert_eq!(layout.client, centre);
-        assert!(layout.node("cli").is_none() && layout.node("7000") == Some(7000));
-        let way = layout.way("client of 7000", "7000");
-        assert!(way.from.distance(centre) < 40.0 && way.to.y < centre.y - 40.0);
+    fn six_nodes_have_rows_on_a_phone() {
+        let layout = layout(3, 1, SIZES[2]);
+        assert!(layout.spots.values().all(|it| layout.metrics.rows(it.area.height()) >= 2));
     }
 }

@@ -1,170 +1,155 @@
-//! The lines between nodes: who hears whom, who follows whom, and what is cut.
-//!
-//! A hair for every two nodes fades with the time since the worse-off of both heard of the other. A
-//! cut is a gap with two bars; of one way, with one bar, and a head that runs against it. What
-//! parts the whole stage is a band.
+//! The lines between nodes: replication links, faults of the network, and partitions.
 
-use std::rc::Rc;
+use std::collections::BTreeSet;
 
-use hashslot_core::view::{RoleOnStage, Stage};
+use hashslot_core::lesson::Sight;
+use hashslot_core::view::{Fault, NodeOnStage, RoleOnStage, Stage};
 use yew::prelude::*;
 
-use super::drawn::{Band, LinkDrawn};
-use super::layout::{Layout, MARKS_MAX};
-use super::node::hue_class;
-use super::plane::{Curve, Place, px};
+use super::columns::hue_class;
+use super::labels::{Labels, rect, text};
+use super::layers::{Sources, link_state};
+use super::layout::{Density, Layout};
+use super::plane::{Area, Place, Route};
+use super::routes;
+use super::rows::Tone;
+use super::text::Font;
 
-#[derive(Properties, PartialEq)]
-pub struct LinkProps {
-    pub link: LinkDrawn,
-    /// Whether its cut is told by a band.
-    pub is_parted: bool,
-    pub layout: Rc<Layout>,
-    pub on_open: Callback<(u16, u16)>,
-}
+/// Further faults are only in the description of the stage.
+const FAULTS_MAX: usize = 6;
 
-/// One link. A menu opens on a click; the keyboard's way there is the menu of a node.
-#[component]
-pub fn Link(props: &LinkProps) -> Html {
-    let LinkProps { link, is_parted, layout, on_open } = props;
-    let pair = (link.one, link.other);
-    let onclick = on_open.reform(move |_: MouseEvent| pair);
-    let heard = link.silence.map_or("unheard".to_owned(), |step| format!("heard-{step}"));
-    let class = classes!("link", heard, link.is_ringed.then_some("looked-at"));
-    let way = link.way.between(&layout.parts(Some(link.one)), &layout.parts(Some(link.other)));
-    let d = link.way.path();
-    html! {
-        <g {class} data-one={link.one.to_string()} data-other={link.other.to_string()}>
-            if !link.is_followed || link.is_ringed {
-                <path class="hair" d={d.clone()} />
-            }
-            <path class="hit" {d} {onclick} />
-            if !is_parted {
-                { gap(link.cut, way) }
-            }
-            { for link.note.iter().map(|note| said(note, way)) }
-        </g>
-    }
-}
-
-/// The gap of a cut, in the middle of what is seen of the link.
-fn gap(cut: (bool, bool), way: Curve) -> Html {
-    let (place, heading) = (way.at(0.5), way.heading(0.5));
-    let turn = heading.y.atan2(heading.x).to_degrees();
-    let marks = match cut {
-        (false, false) => return Html::default(),
-        (true, true) => "M-4 -8V8M4 -8V8",
-        (true, false) => "M5 -8V8M-9 -4L-4 0L-9 4",
-        (false, true) => "M-5 -8V8M9 -4L4 0L9 4",
+/// An arrow from each master to its replicas, with the state of the link.
+pub fn replication(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Html {
+    let link = |node: &NodeOnStage| {
+        let RoleOnStage::Replica { of: Some(master) } = node.role else { return None };
+        let (from, to) = (*layout.spots.get(&master)?, *layout.spots.get(&node.port)?);
+        let route = routes::replication(layout, from, to);
+        let (state, tone) = link_state(sources, node).unwrap_or((String::new(), Tone::Plain));
+        let size = layout.metrics.font - 0.5;
+        let width = Font::Sans.width(&state, size);
+        let left =
+            if to.row == from.row + 1 { to.area.x_at(0.5) + 9.0 } else { to.area.left + 4.0 };
+        let place = Place::new(left + width / 2.0, to.area.top - size - 2.0);
+        let has_label = !layout.is_narrow() && !state.is_empty();
+        let label = has_label.then(|| labels.place((width, size + 3.0), [place])).flatten();
+        Some(html! {
+            <g class={classes!("follows", hue_class(to.hue), tone.class())}>
+                <path class="line" d={route.path()} />
+                <path class="tip" d={route.head(8.0)} />
+                { for label.map(|area| text(&state, Font::Sans, size, area.centre(), "middle")) }
+            </g>
+        })
     };
-    let at = format!("translate({} {})rotate({})", px(place.x), px(place.y), px(turn));
-    html! {
-        <g class="cut" transform={at}>
-            <rect class="plate" x="-12" y="-9" width="24" height="18" />
-            <path d={marks} />
-        </g>
+    let nodes = sources.stage.nodes.iter().filter(|_| layout.density == Density::Cards);
+    html! { <g aria-hidden="true">{ for nodes.filter_map(link) }</g> }
+}
+
+/// The faults of the network and the links that the lesson points at: lines, and their labels.
+pub fn faults(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Html, Html) {
+    let stage = sources.stage;
+    let (mut lines, mut pills) = (Vec::new(), Vec::new());
+    let groups = if stage.seen_by.is_none() { partition(stage) } else { Vec::new() };
+    // The largest side is the rest of the stage.
+    for group in groups.iter().rev().skip(1) {
+        let outlines = outlines(layout, group);
+        let words = format!("network split: {} of {} nodes", group.len(), stage.nodes.len());
+        let pill = outlines.first().and_then(|area| {
+            let edge = |part| Place::new(area.x_at(part), area.bottom + labels.font - 3.0);
+            let route = Route::from(edge(0.1)).descend(edge(0.9));
+            labels.pill(if layout.is_narrow() { "cut off" } else { &words }, &route)
+        });
+        pills.extend(pill.map(|pill| pill.draw()));
+        lines.extend(outlines.into_iter().map(|area| rect("split", area, 14.0)));
     }
-}
-
-/// What else is wrong, beside the middle of the link.
-fn said(note: &AttrValue, way: Curve) -> Html {
-    let (place, heading) = (way.at(0.5), way.heading(0.5));
-    let side = if heading.x >= 0.0 { 1.0 } else { -1.0 };
-    let at = place.plus(heading.y * 20.0 * side, -heading.x * 20.0 * side);
-    let width = 6.6 * note.chars().count() as f64 + 14.0;
-    html! {
-        <g class="note" transform={format!("translate({} {})", px(at.x), px(at.y))}>
-            <rect class="plate" x={px(-width / 2.0)} y="-9" width={px(width)} height="18" rx="9" />
-            <text text-anchor="middle" dominant-baseline="central">{ note }</text>
-        </g>
-    }
-}
-
-#[derive(Properties, PartialEq)]
-pub struct BandsProps {
-    pub bands: Vec<Band>,
-    pub layout: Rc<Layout>,
-}
-
-/// What parts the stage.
-#[component]
-pub fn Bands(props: &BandsProps) -> Html {
-    html! { <g class="bands">{ for props.bands.iter().map(band_path) }</g> }
-}
-
-/// A band: the ground, and the hatch on it.
-pub fn band_path(band: &Band) -> Html {
-    let d = match band {
-        Band::Across(line) => {
-            let line = line.endless();
-            let (from, to) = (line.from, line.to);
-            format!("M{} {}L{} {}", px(from.x), px(from.y), px(to.x), px(to.y))
-        }
-        Band::Around(area) => {
-            let (width, height) = (area.right - area.left - 32.0, area.bottom - area.top - 32.0);
-            let (x, y) = (px(area.left + 16.0), px(area.top));
-            let (width, height) = (px(width.max(0.0)), px(height.max(0.0)));
-            format!(
-                "M{x} {y}h{width}a16 16 0 0 1 16 16v{height}a16 16 0 0 1 -16 16h-{width}\
-                 a16 16 0 0 1 -16 -16v-{height}a16 16 0 0 1 16 -16z"
-            )
-        }
-    };
-    html! {
-        <g class="band">
-            <path class="ground" d={d.clone()} />
-            <path class="hatching" {d} />
-        </g>
-    }
-}
-
-/// Whether a band lies between two nodes.
-pub fn is_parted(bands: &[Band], link: &LinkDrawn) -> bool {
-    let (from, to): (Place, Place) = (link.way.from, link.way.to);
-    bands.iter().any(|band| match band {
-        Band::Across(line) => line.side(from) * line.side(to) < 0.0,
-        Band::Around(area) => area.has(from) != area.has(to),
-    })
-}
-
-/// A dashed line from a replica to its master.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Follows {
-    hue: Option<u16>,
-    way: Curve,
-}
-
-/// Among many nodes, a replica farther from its master than this has others between them, and its
-/// hue alone tells whom it follows.
-const FAR: f64 = 5.0;
-
-/// Who follows whom.
-pub fn following(stage: &Stage, layout: &Layout) -> Vec<Follows> {
-    let lines = stage.nodes.iter().filter_map(|node| {
-        let RoleOnStage::Replica { of: Some(of) } = node.role else { return None };
-        let (from, to) = (layout.spot(node.port)?.place, layout.spot(of)?.place);
-        let is_far = from.distance(to) > FAR * layout.measures.half;
-        if stage.nodes.len() > MARKS_MAX && is_far {
-            return None;
-        }
-        let way = match stage.nodes.len() > MARKS_MAX {
-            true => Curve::straight(from, to),
-            false => layout.whole_way(node.port, of),
+    let side = |port: u16| groups.iter().position(|group| group.contains(&port));
+    let is_drawn = |it: &&Fault| stage.seen_by.is_none() && side(it.from) == side(it.to);
+    let mut drawn: Vec<(u16, u16, Option<String>)> = Vec::new();
+    for fault in stage.faults.iter().filter(is_drawn) {
+        let back = stage.faults.iter().find(|it| (it.from, it.to) == (fault.to, fault.from));
+        let is_mutual = back.is_some_and(|back| what(back) == what(fault));
+        let follows = |one, other| {
+            sources.node(one).is_some_and(|it| it.role == RoleOnStage::Replica { of: Some(other) })
         };
-        Some(Follows { hue: layout.spot(node.port)?.hue, way })
-    });
-    lines.collect()
+        // The label of a replication link says that it is cut.
+        let is_labelled = fault.is_cut
+            && (follows(fault.to, fault.from) || is_mutual && follows(fault.from, fault.to));
+        if !is_labelled && (!is_mutual || fault.from < fault.to) && drawn.len() < FAULTS_MAX {
+            let way = if is_mutual { "\u{2194}" } else { "\u{2192}" };
+            drawn.push((
+                fault.from,
+                fault.to,
+                Some(format!("{} {}{way}{}", what(fault), fault.from, fault.to)),
+            ));
+        }
+    }
+    drawn.extend(sources.sights.iter().filter_map(|sight| match sight {
+        Sight::Link(one, other) => Some((one.number(), other.number(), None)),
+        _ => None,
+    }));
+    for (from, to, words) in drawn {
+        let Some((&from, &to)) = layout.spots.get(&from).zip(layout.spots.get(&to)) else {
+            continue;
+        };
+        let route = routes::between(layout, from, to);
+        lines.push(html! { <path class={if words.is_some() { "cut" } else { "pointed" }} d={route.path()} /> });
+        pills.extend(words.and_then(|words| labels.pill(&words, &route)).map(|pill| pill.draw()));
+    }
+    let group = |parts: Vec<Html>| html! { <g class="faults tone-bad" aria-hidden="true">{ for parts }</g> };
+    (group(lines), group(pills))
 }
 
-#[derive(Properties, PartialEq)]
-pub struct FollowingProps {
-    pub lines: Vec<Follows>,
+fn what(fault: &Fault) -> String {
+    let slow = fault.latency.map(|latency| format!("{} ms", latency.millis()));
+    let drops = (!fault.drops.is_empty())
+        .then(|| format!("no {}", fault.drops.join(", ").to_ascii_uppercase()));
+    match fault.is_cut {
+        true => "cut".to_owned(),
+        false => slow.into_iter().chain(drops).collect::<Vec<_>>().join(", "),
+    }
 }
 
-#[component]
-pub fn Following(props: &FollowingProps) -> Html {
-    let line = |it: &Follows| {
-        html! { <path class={classes!("follows", hue_class(it.hue))} d={it.way.path()} /> }
+/// One outline around a group, or one around each of its nodes if others stand between them.
+fn outlines(layout: &Layout, group: &[u16]) -> Vec<Area> {
+    let margin = (layout.gutter / 2.0 - 1.0).clamp(1.0, 7.0);
+    let areas: Vec<Area> =
+        group.iter().filter_map(|&port| Some(layout.area(port)?.grown(margin))).collect();
+    let Some(whole) = areas.iter().copied().reduce(Area::with) else { return areas };
+    let mut others = layout.spots.iter().filter(|(port, _)| !group.contains(port));
+    if others.any(|(_, spot)| spot.area.overlaps(whole)) { areas } else { vec![whole] }
+}
+
+/// The sides of a partition, the smallest first; none if the cuts are not a partition.
+fn partition(stage: &Stage) -> Vec<Vec<u16>> {
+    let cuts: BTreeSet<(u16, u16)> =
+        stage.faults.iter().filter(|it| it.is_cut).map(|it| (it.from, it.to)).collect();
+    let is_cut = |one, other| cuts.contains(&(one, other)) && cuts.contains(&(other, one));
+    let mut groups: Vec<Vec<u16>> = Vec::new();
+    for node in stage.nodes.iter().filter(|_| !cuts.is_empty()) {
+        match groups.iter_mut().find(|group| group.iter().any(|&it| !is_cut(it, node.port))) {
+            Some(group) => group.push(node.port),
+            None => groups.push(vec![node.port]),
+        }
+    }
+    let is_isolated = |group: &Vec<u16>| {
+        let mut others = groups.iter().filter(|other| *other != group).flatten();
+        others.all(|&other| group.iter().all(|&one| is_cut(one, other)))
     };
-    html! { <g>{ for props.lines.iter().map(line) }</g> }
+    if groups.len() < 2 || !groups.iter().all(is_isolated) {
+        return Vec::new();
+    }
+    groups.sort_by_key(Vec::len);
+    groups
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::tests::shown;
+    use super::*;
+
+    #[test]
+    fn only_cuts_that_isolate_a_group_are_a_partition() {
+        let sides = |line| partition(&shown(3, 1, &[line]).0.stage);
+        assert_eq!(sides("$ partition 7000 7003 | 7001 7002 7004 7005")[0], [7000, 7003]);
+        assert!(sides("$ cut 7000 <-> 7001").is_empty());
+    }
 }

@@ -1,7 +1,6 @@
 //! The menus of the stage: which is open, what stands in it, and what becomes of what is picked.
 //!
-//! The menu of a node leads to its links, so that the keyboard reaches what the pointer finds on
-//! the lines, and the way through the page with the tab key stays short.
+//! The menu of a node leads to its links, so that links need no tab stops of their own.
 
 use std::rc::Rc;
 
@@ -13,7 +12,6 @@ use super::deeds::{self, Deed, Open};
 use super::layout::Layout;
 use super::measure::focus;
 use super::menu::Menu;
-use super::plane::Area;
 use super::tools::refusal;
 use crate::asker::{Asker, use_asker};
 use crate::lab::{Ask, Shown};
@@ -47,10 +45,7 @@ pub fn OpenMenu(props: &Props) -> Html {
             (format!("{one} and {other}"), Vec::new(), items, one)
         }
     };
-    let anchor = match *which {
-        Open::Link(one, other) => Area::around(layout.whole_way(one, other).at(0.5), 12.0, 12.0),
-        Open::Node(port) | Open::Peers(port) => layout.area(port).unwrap_or_default(),
-    };
+    let anchor = layout.area(back).unwrap_or_default();
     let close = {
         let on_open = on_open.clone();
         move || {

@@ -1,9 +1,5 @@
-//! The plane: places, areas and curves, and which side of a line something is on.
-//!
-//! One unit is one pixel of the page, so that what is drawn has the size that was meant, on every
-//! screen. `x` grows to the right and `y` downwards.
+//! Points, rectangles and paths, in CSS pixels. `y` grows downwards.
 
-/// A point.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Place {
     pub x: f64,
@@ -23,25 +19,24 @@ impl Place {
         (self.x - other.x).hypot(self.y - other.y)
     }
 
-    /// A part of the way to another place.
+    /// Linear interpolation.
     pub fn toward(self, other: Place, part: f64) -> Place {
         self.plus((other.x - self.x) * part, (other.y - self.y) * part)
     }
 
-    /// The place at an angle, from the top and clockwise, and a distance.
-    pub fn around(self, angle: f64, radius: f64) -> Place {
-        self.plus(radius * angle.sin(), -radius * angle.cos())
+    /// Whether the point lies to the left of the line from `from` to `to`.
+    pub fn is_left_of(self, from: Place, to: Place) -> bool {
+        (to.x - from.x) * (self.y - from.y) < (to.y - from.y) * (self.x - from.x)
     }
 }
 
-/// How large something is.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Size {
     pub width: f64,
     pub height: f64,
 }
 
-/// An upright rectangle.
+/// An axis-aligned rectangle.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Area {
     pub left: f64,
@@ -51,39 +46,41 @@ pub struct Area {
 }
 
 impl Area {
-    pub fn around(place: Place, half_width: f64, half_height: f64) -> Area {
-        Area {
-            left: place.x - half_width,
-            top: place.y - half_height,
-            right: place.x + half_width,
-            bottom: place.y + half_height,
-        }
+    pub fn at(left: f64, top: f64, width: f64, height: f64) -> Area {
+        Area { left, top, right: left + width, bottom: top + height }
+    }
+
+    pub fn around(centre: Place, width: f64, height: f64) -> Area {
+        Area::at(centre.x - width / 2.0, centre.y - height / 2.0, width, height)
     }
 
     pub fn of(size: Size) -> Area {
-        Area { left: 0.0, top: 0.0, right: size.width, bottom: size.height }
+        Area::at(0.0, 0.0, size.width, size.height)
+    }
+
+    pub fn width(self) -> f64 {
+        self.right - self.left
+    }
+
+    pub fn height(self) -> f64 {
+        self.bottom - self.top
+    }
+
+    pub fn centre(self) -> Place {
+        Place::new(self.x_at(0.5), f64::midpoint(self.top, self.bottom))
+    }
+
+    /// The x coordinate at a fraction of the width.
+    pub fn x_at(self, part: f64) -> f64 {
+        self.left + self.width() * part
     }
 
     pub fn grown(self, by: f64) -> Area {
-        Area {
-            left: self.left - by,
-            top: self.top - by,
-            right: self.right + by,
-            bottom: self.bottom + by,
-        }
+        Area::around(self.centre(), self.width() + 2.0 * by, self.height() + 2.0 * by)
     }
 
     pub fn moved(self, x: f64, y: f64) -> Area {
-        Area {
-            left: self.left + x,
-            top: self.top + y,
-            right: self.right + x,
-            bottom: self.bottom + y,
-        }
-    }
-
-    pub fn has(self, place: Place) -> bool {
-        (self.left..=self.right).contains(&place.x) && (self.top..=self.bottom).contains(&place.y)
+        Area::at(self.left + x, self.top + y, self.width(), self.height())
     }
 
     pub fn lies_in(self, other: Area) -> bool {
@@ -100,14 +97,7 @@ impl Area {
             && other.top < self.bottom
     }
 
-    /// How far the nearest part of it is from a place.
-    pub fn distance(self, place: Place) -> f64 {
-        let x = place.x.clamp(self.left, self.right);
-        let y = place.y.clamp(self.top, self.bottom);
-        place.distance(Place { x, y })
-    }
-
-    /// The smallest area with both in it.
+    /// The bounding box of both.
     pub fn with(self, other: Area) -> Area {
         Area {
             left: self.left.min(other.left),
@@ -118,128 +108,87 @@ impl Area {
     }
 }
 
-/// A way from one place to another, bent towards a third.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Curve {
-    pub from: Place,
-    pub bend: Place,
-    pub to: Place,
-}
+/// A chain of cubic Bézier segments: a start, then two control points and an end for each.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Route(Vec<Place>);
 
-/// In how many places a curve is looked at.
-const SAMPLES: u32 = 24;
-
-impl Curve {
-    pub fn straight(from: Place, to: Place) -> Curve {
-        Curve { from, bend: from.toward(to, 0.5), to }
+impl Route {
+    pub fn from(start: Place) -> Route {
+        Route(vec![start])
     }
 
-    /// Bent to one side by a part of its length.
-    pub fn bent(from: Place, to: Place, part: f64) -> Curve {
-        let middle = from.toward(to, 0.5);
-        let bend = middle.plus((from.y - to.y) * part, (to.x - from.x) * part);
-        Curve { from, bend, to }
+    pub fn end(&self) -> Place {
+        self.0[self.0.len() - 1]
     }
 
-    pub fn back(self) -> Curve {
-        Curve { from: self.to, bend: self.bend, to: self.from }
+    pub fn curve(mut self, first: Place, second: Place, to: Place) -> Route {
+        self.0.extend([first, second, to]);
+        self
     }
 
-    pub fn at(self, part: f64) -> Place {
-        let first = self.from.toward(self.bend, part);
-        first.toward(self.bend.toward(self.to, part), part)
+    /// Continues to a point, leaving and arriving vertically.
+    pub fn descend(self, to: Place) -> Route {
+        let (from, middle) = (self.end(), f64::midpoint(self.end().y, to.y));
+        self.curve(Place::new(from.x, middle), Place::new(to.x, middle), to)
     }
 
-    /// The direction in which it goes there, of length 1.
-    pub fn heading(self, part: f64) -> Place {
-        let (before, after) = (self.at((part - 0.02).max(0.0)), self.at((part + 0.02).min(1.0)));
-        let length = before.distance(after).max(0.001);
-        Place { x: (after.x - before.x) / length, y: (after.y - before.y) / length }
+    /// Continues to a point, leaving vertically and arriving horizontally.
+    pub fn turn(self, to: Place) -> Route {
+        let corner = Place::new(self.end().x, to.y);
+        self.curve(corner, corner.toward(to, 0.1), to)
     }
 
-    /// The piece between two parts of it.
-    pub fn piece(self, start: f64, end: f64) -> Curve {
-        let bend = self.from.toward(self.bend, start);
-        let bend = bend.toward(self.bend.toward(self.to, start), end);
-        Curve { from: self.at(start), bend, to: self.at(end) }
+    pub fn reversed(mut self) -> Route {
+        self.0.reverse();
+        self
     }
 
-    /// The piece that lies outside of the areas at its ends.
-    pub fn between(self, first: &[Area], last: &[Area]) -> Curve {
-        let is_out = |areas: &[Area], part| !areas.iter().any(|area| area.has(self.at(part)));
-        let parts = || (0..=4 * SAMPLES).map(|step| f64::from(step) / f64::from(4 * SAMPLES));
-        let start = parts().find(|&part| is_out(first, part)).unwrap_or(0.4);
-        let end = parts().rev().find(|&part| is_out(last, part)).unwrap_or(0.6);
-        if start < end { self.piece(start, end) } else { self.piece(0.45, 0.55) }
+    /// The point at a fraction of the route. Each segment takes an equal share.
+    pub fn at(&self, part: f64) -> Place {
+        let segments = self.0.len() / 3;
+        let scaled = part.clamp(0.0, 0.999_9) * segments as f64;
+        let Some(&[a, b, c, d]) = self.0.get(scaled as usize * 3..scaled as usize * 3 + 4) else {
+            return self.end();
+        };
+        let t = scaled.fract();
+        let (ab, bc, cd) = (a.toward(b, t), b.toward(c, t), c.toward(d, t));
+        ab.toward(bc, t).toward(bc.toward(cd, t), t)
     }
 
-    pub fn avoids(self, area: Area) -> bool {
-        (0..=SAMPLES).all(|step| !area.has(self.at(f64::from(step) / f64::from(SAMPLES))))
+    /// The segment that covers the greatest horizontal distance: it has the most room for a label.
+    pub fn widest(&self) -> Route {
+        let segments = self.0.windows(4).step_by(3);
+        let width = |it: &&[Place]| ((it[0].x - it[3].x).abs() * 10.0) as u32;
+        segments.max_by_key(width).map_or_else(|| self.clone(), |points| Route(points.to_vec()))
     }
 
-    /// As the path of an SVG.
-    pub fn path(self) -> String {
-        format!(
-            "M{} {}Q{} {} {} {}",
-            px(self.from.x),
-            px(self.from.y),
-            px(self.bend.x),
-            px(self.bend.y),
-            px(self.to.x),
-            px(self.to.y)
-        )
-    }
-}
-
-/// A straight line, through two places.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Line {
-    pub from: Place,
-    pub to: Place,
-}
-
-impl Line {
-    /// How far to the right of the line a place is, looking from `from` to `to`; negative to the
-    /// left.
-    pub fn side(self, place: Place) -> f64 {
-        let (dx, dy) = (self.to.x - self.from.x, self.to.y - self.from.y);
-        let cross = dx * (place.y - self.from.y) - dy * (place.x - self.from.x);
-        cross / dx.hypot(dy).max(0.001)
+    /// The `d` attribute of the route.
+    pub fn path(&self) -> String {
+        let points: Vec<String> =
+            self.0.iter().map(|it| format!("{} {}", px(it.x), px(it.y))).collect();
+        format!("M{}C{}", points[0], points[1..].join(" "))
     }
 
-    /// The same line, longer than any stage.
-    pub fn endless(self) -> Line {
-        let far = 10_000.0 / self.from.distance(self.to).max(1.0);
-        Line { from: self.from.toward(self.to, -far), to: self.from.toward(self.to, far) }
-    }
-
-    /// The line that keeps two groups of places farthest apart, and how far each is from it;
-    /// nothing if no straight line parts them.
-    pub fn parting(one: &[Place], other: &[Place]) -> Option<(Line, f64)> {
-        let mut best: Option<(Line, f64)> = None;
-        for step in 0..DIRECTIONS {
-            let angle = f64::from(step) * std::f64::consts::TAU / f64::from(DIRECTIONS);
-            let (x, y) = (angle.cos(), angle.sin());
-            let along = |place: &Place| place.x * x + place.y * y;
-            let last = one.iter().map(along).fold(f64::NEG_INFINITY, f64::max);
-            let first = other.iter().map(along).fold(f64::INFINITY, f64::min);
-            let (room, middle) = ((first - last) / 2.0, f64::midpoint(first, last));
-            if room.is_finite() && room > best.map_or(0.0, |(_, room)| room) {
-                let from = Place { x: x * middle, y: y * middle };
-                best = Some((Line { from, to: from.plus(-y, x) }, room));
-            }
-        }
-        best
+    /// The `d` attribute of an arrowhead at its end.
+    pub fn head(&self, size: f64) -> String {
+        let tip = self.end();
+        let before = self.0.iter().rev().find(|it| it.distance(tip) > 0.5).unwrap_or(&tip);
+        let base = tip.toward(*before, size / before.distance(tip).max(0.5));
+        let (x, y) = ((tip.y - base.y) / 2.0, (base.x - tip.x) / 2.0);
+        let corners = [tip, base.plus(x, y), base.plus(-x, -y)];
+        format!("M{}z", corners.map(|it| format!("{} {}", px(it.x), px(it.y))).join(" "))
     }
 }
-
-/// In how many directions a parting line is tried.
-const DIRECTIONS: u32 = 120;
 
 /// A number for an SVG attribute.
 pub fn px(value: f64) -> String {
-    let text = format!("{value:.1}");
-    text.strip_suffix(".0").map_or_else(|| text.clone(), str::to_owned)
+    let tenths = (value * 10.0).round() as i64;
+    match (tenths % 10, tenths < 0) {
+        (0, _) => (tenths / 10).to_string(),
+        (rest, is_negative) => {
+            format!("{}{}.{}", if is_negative { "-" } else { "" }, tenths.abs() / 10, rest.abs())
+        }
+    }
 }
 
 #[cfg(test)]
@@ -247,35 +196,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_has_two_sides() {
-        let down = Line { from: Place::new(100.0, 0.0), to: Place::new(100.0, 10.0) };
-        assert_eq!(down.side(Place::new(40.0, 5.0)), 60.0);
-        assert_eq!(down.endless().side(Place::new(140.0, 900.0)).round(), -40.0);
-    }
-
-    #[test]
-    fn two_groups_are_parted_where_there_is_most_room() {
-        let left = [Place::new(0.0, 0.0), Place::new(0.0, 50.0)];
-        let right = [Place::new(100.0, 20.0)];
-        let (line, room) = Line::parting(&left, &right).unwrap();
-        assert_eq!(room.round(), 50.0);
-        assert!(left.iter().all(|&place| line.side(place) * line.side(right[0]) < 0.0));
-        let between = [Place::new(50.0, 10.0)];
-        assert_eq!(Line::parting(&[left[0], right[0]], &between).map(|it| it.1 > 30.0), None);
-    }
-
-    #[test]
-    fn a_curve_ends_outside_of_what_it_joins() {
-        let (from, to) = (Place::new(0.0, 0.0), Place::new(100.0, 0.0));
-        let (first, last) = (Area::around(from, 20.0, 20.0), Area::around(to, 30.0, 20.0));
-        let piece = Curve::straight(from, to).between(&[first], &[last]);
-        assert!((20.0..23.0).contains(&piece.from.x) && (67.0..=70.0).contains(&piece.to.x));
-        assert!(!Curve::straight(from, to).avoids(Area::around(Place::new(50.0, 0.0), 9.0, 9.0)));
-        assert!(Curve::bent(from, to, 0.4).avoids(Area::around(Place::new(50.0, 0.0), 9.0, 9.0)));
+    fn a_route_runs_from_its_start_to_its_end() {
+        let route = Route::from(Place::new(0.0, 0.0)).descend(Place::new(40.0, 100.0));
+        assert_eq!(route.at(0.5), Place::new(20.0, 50.0));
+        assert_eq!(route.path(), "M0 0C0 50 40 50 40 100");
+        assert_eq!(route.head(8.0), "M40 100 44 92 36 92z");
+        assert_eq!(route.reversed().end(), Place::new(0.0, 0.0));
     }
 
     #[test]
     fn numbers_are_short() {
-        assert_eq!((px(3.0), px(-0.25)), ("3".to_owned(), "-0.2".to_owned()));
+        assert_eq!([3.0, -0.26, 12.34].map(px), ["3", "-0.3", "12.3"]);
     }
 }

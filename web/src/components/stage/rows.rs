@@ -1,98 +1,210 @@
-//! Rows: the slots as a bar, their owners below it, and the followers below their owners; for
-//! stages that are too narrow for a ring. Many nodes stand in a grid, in the same order.
+//! The rows of a card. The layers produce them; a card draws as many as it has room for.
 
-use super::layout::{Form, Found, Label, MARKS_MAX, Measures, Strip, TOOLS};
+use yew::prelude::*;
+
+use super::columns::hue_class;
+use super::labels::{rect, text};
+use super::layout::Metrics;
 use super::plane::{Area, Place};
-use super::seating::{Seat, Seating};
+use super::text::Font;
 
-/// How high the bar is, with its margin.
-const BAR: f64 = 26.0;
-const HALVES: [f64; 16] =
-    [28.0, 26.0, 24.0, 22.0, 20.0, 18.0, 16.0, 14.0, 13.0, 12.0, 10.0, 8.0, 6.0, 5.0, 4.0, 2.0];
-
-pub fn place(seating: &Seating, room: Area) -> Found {
-    let below = Area { top: room.top + BAR, bottom: room.bottom - TOOLS.height, ..room };
-    let marks = seating.known.saturating_sub(1);
-    let mut strips = Vec::new();
-    if seating.known <= MARKS_MAX {
-        let one = |pitch| Strip::Marks { per_row: marks, rows: 1, pitch };
-        let two = Strip::Marks { per_row: marks.div_ceil(2), rows: 2, pitch: 15.5 };
-        strips = vec![(one(18.0), 20.0), (one(16.5), 20.0), (one(15.5), 18.0), (two, 18.0)];
-    }
-    strips.extend([(Strip::Badge, 18.0), (Strip::Corner, 13.0)]);
-    let columns = strips.into_iter().find_map(|(strip, smallest)| {
-        let halves = HALVES.into_iter().filter(|&half| half >= smallest);
-        halves
-            .map(|half| Measures::new(half, strip, Label::Under))
-            .find_map(|it| columns(seating, below, it))
-    });
-    let found = columns.or_else(|| {
-        let labels = [(Label::Under, 5.0), (Label::Nowhere, 2.0)].into_iter();
-        let mut tried = labels.flat_map(|(label, smallest)| {
-            let halves = HALVES.into_iter().filter(move |&half| half >= smallest);
-            halves.map(move |half| Measures::new(half, Strip::Corner, label))
-        });
-        tried.find_map(|measures| grid(seating, below, measures))
-    });
-    // A stage on which nothing fits is being opened or closed.
-    let (measures, places) = found.unwrap_or_else(|| {
-        let middle = Place::new((room.left + room.right) / 2.0, (room.top + room.bottom) / 2.0);
-        let measures = Measures::new(2.0, Strip::Corner, Label::Nowhere);
-        (measures, seating.seats().map(|seat| (seat, middle)).collect())
-    });
-    let client = Place::new(room.right - 44.0, room.bottom - TOOLS.height / 2.0);
-    Found { form: Form::Rows, measures, places, client }
+#[derive(Clone, Debug, PartialEq)]
+pub struct Row {
+    pub kind: Kind,
+    pub left: String,
+    /// Replaces `left` on a narrow card; empty if there is no shorter wording.
+    pub short: String,
+    pub right: String,
+    pub tone: Tone,
+    /// Rows with a lower rank are kept when the card is full.
+    pub rank: u8,
 }
 
-type Placed = (Measures, Vec<(Seat, Place)>);
+#[derive(Clone, Debug, PartialEq)]
+pub enum Kind {
+    /// A name and a value.
+    Pair,
+    /// A state, on a coloured ground.
+    Tag,
+    /// A key, with classes for its state.
+    Key(&'static str),
+    /// A pair above a bar that is filled to this many percent.
+    Gauge(u8),
+    /// A map of the slots: each run's start and end as fractions, and its colour.
+    Map(Vec<(f64, f64, Option<u16>)>),
+}
 
-/// A column for each owner with its followers, and one for each guest.
-fn columns(seating: &Seating, room: Area, measures: Measures) -> Option<Placed> {
-    let mut columns: Vec<Vec<Seat>> = Vec::new();
-    for group in &seating.groups {
-        let mut column = vec![group.owner];
-        column.extend(&group.followers);
-        columns.push(column);
-    }
-    columns.extend(seating.guests.iter().map(|&guest| vec![guest]));
-    let area = measures.area(Place::default());
-    let width = (room.right - room.left) / columns.len() as f64;
-    let rows = columns.iter().map(Vec::len).max()? as f64;
-    let height = ((room.bottom - room.top) / rows).min(area.bottom - area.top + 40.0);
-    if width < area.right - area.left + 2.0 || height < area.bottom - area.top + 2.0 {
-        return None;
-    }
-    // What is over above and below is shared evenly.
-    let top = room.top + (room.bottom - room.top - rows * height) / 2.0;
-    let mut places = Vec::new();
-    for (index, column) in columns.iter().enumerate() {
-        for (row, &seat) in column.iter().enumerate() {
-            let x = room.left + (index as f64 + 0.5) * width;
-            let y = top + (row as f64 + 0.5) * height - f64::midpoint(area.top, area.bottom);
-            places.push((seat, Place { x, y }));
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tone {
+    Plain,
+    /// The colour of the card's shard.
+    Own,
+    Good,
+    Warn,
+    Bad,
+}
+
+impl Tone {
+    pub fn class(self) -> &'static str {
+        match self {
+            Tone::Plain => "tone-plain",
+            Tone::Own => "tone-own",
+            Tone::Good => "tone-good",
+            Tone::Warn => "tone-warn",
+            Tone::Bad => "tone-bad",
         }
     }
-    Some((measures, places))
 }
 
-/// All nodes one after the other, line by line.
-fn grid(seating: &Seating, room: Area, measures: Measures) -> Option<Placed> {
-    let area = measures.area(Place::default()).grown(1.0);
-    let (width, height) = (area.right - area.left, area.bottom - area.top);
-    let per_row = ((room.right - room.left) / width) as usize;
-    let rows = ((room.bottom - room.top) / height) as usize;
-    if per_row * rows < seating.count {
-        return None;
+impl Row {
+    pub fn new(kind: Kind, rank: u8, left: impl Into<String>, right: impl Into<String>) -> Row {
+        let (left, right) = (left.into(), right.into());
+        Row { kind, left, short: String::new(), right, tone: Tone::Plain, rank }
     }
-    let per_row = seating.count.div_ceil(seating.count.div_ceil(per_row));
-    let width = (room.right - room.left) / per_row as f64;
-    let height =
-        ((room.bottom - room.top) / seating.count.div_ceil(per_row) as f64).min(1.6 * height);
-    let place = |(index, seat): (usize, Seat)| {
-        let x = room.left + ((index % per_row) as f64 + 0.5) * width;
-        let y = room.top + ((index / per_row) as f64 + 0.5) * height
-            - f64::midpoint(area.top, area.bottom);
-        (seat, Place { x, y })
+
+    pub fn pair(rank: u8, left: impl Into<String>, right: impl Into<String>) -> Row {
+        Row::new(Kind::Pair, rank, left, right)
+    }
+
+    pub fn tag(rank: u8, tone: Tone, text: impl Into<String>) -> Row {
+        Row::new(Kind::Tag, rank, text, "").toned(tone)
+    }
+
+    pub fn gauge(rank: u8, left: impl Into<String>, right: String, (part, all): (u64, u64)) -> Row {
+        let percent = (part.saturating_mul(100) / all.max(1)).min(100);
+        Row::new(Kind::Gauge(percent as u8), rank, left, right)
+    }
+
+    pub fn toned(self, tone: Tone) -> Row {
+        Row { tone, ..self }
+    }
+
+    pub fn or(self, short: impl Into<String>) -> Row {
+        Row { short: short.into(), ..self }
+    }
+
+    /// The row for a screen reader.
+    pub fn spoken(&self) -> String {
+        format!("{} {}", self.left, self.right).trim().to_owned() + "."
+    }
+
+    fn fonts(&self) -> (Font, Font) {
+        match self.kind {
+            Kind::Key(_) => (Font::Mono, Font::Mono),
+            Kind::Tag => (Font::Bold, Font::Bold),
+            _ if self.tone == Tone::Plain => (Font::Sans, Font::Sans),
+            _ => (Font::Sans, Font::Bold),
+        }
+    }
+
+    /// Both texts, fitted into a width.
+    fn fitted(&self, size: f64, room: f64) -> (String, String) {
+        let (left_font, right_font) = self.fonts();
+        let gap = if self.right.is_empty() { 0.0 } else { size * 0.4 };
+        let right_width = right_font.width(&self.right, size) + gap;
+        let short = if self.short.is_empty() { &self.left } else { &self.short };
+        let fits = |text: &&String| left_font.width(text, size) + right_width <= room;
+        if let Some(left) = [&self.left, short].into_iter().find(fits) {
+            return (left.clone(), self.right.clone());
+        }
+        // A key keeps its name, and any other row its value.
+        if matches!(self.kind, Kind::Key(_))
+            && (self.tone == Tone::Plain || right_width > room / 2.0)
+        {
+            let left = left_font.fit(short, size, room);
+            let rest = room - left_font.width(&left, size) - gap;
+            let right = if rest < 3.0 * size {
+                String::new()
+            } else {
+                right_font.fit(&self.right, size, rest)
+            };
+            return (left, right);
+        }
+        let kept = left_font.width(short, size).min(room * 0.45);
+        let right = right_font.fit(&self.right, size, room - kept - gap);
+        (left_font.fit(short, size, room - right_font.width(&right, size) - gap), right)
+    }
+
+    fn draw(&self, area: Area, metrics: Metrics) -> Html {
+        let size = metrics.font;
+        let is_boxed = matches!(self.kind, Kind::Tag | Kind::Key(_));
+        let inner = if is_boxed { metrics.padding * 0.6 } else { 0.0 };
+        let (left, right) = self.fitted(size, area.width() - 2.0 * inner);
+        let mut y = area.centre().y;
+        let (class, ground) = match &self.kind {
+            Kind::Pair => (classes!("pair"), Html::default()),
+            Kind::Tag => (classes!("tag"), rect("box", area, 6.0)),
+            Kind::Key(state) => (classes!("key", *state), rect("box", area, 6.0)),
+            Kind::Gauge(percent) => {
+                y -= 3.0;
+                let rail = Area { top: area.bottom - 3.0, bottom: area.bottom + 1.0, ..area };
+                let level = Area { right: rail.x_at(f64::from(*percent) / 100.0), ..rail };
+                (
+                    classes!("gauge"),
+                    html! { <>{ rect("rail", rail, 2.0) }{ rect("level", level, 2.0) }</> },
+                )
+            }
+            Kind::Map(runs) => {
+                let taken = self.fonts().0.width(&left, size) + size / 2.0;
+                let strip = Area { left: area.left + taken, top: y - 4.0, bottom: y + 4.0, ..area };
+                let run = |&(from, to, hue): &(f64, f64, Option<u16>)| {
+                    let left = strip.x_at(from);
+                    let area =
+                        Area { left, right: (strip.x_at(to) - 1.5).max(left + 2.0), ..strip };
+                    html! { <g class={hue_class(hue)}>{ rect("run", area, 3.0) }</g> }
+                };
+                (classes!("map"), runs.iter().map(run).collect())
+            }
+        };
+        let reference = matches!(self.kind, Kind::Key(_)).then(|| format!("key {}", self.left));
+        let (left_font, right_font) = self.fonts();
+        html! {
+            <g class={classes!("row", class, self.tone.class())} data-ref={reference}>
+                { ground }
+                { text(&left, left_font, size, Place::new(area.left + inner, y), "left") }
+                { text(&right, right_font, size, Place::new(area.right - inner, y), "end") }
+            </g>
+        }
+    }
+}
+
+/// The `count` most important rows, in their original order.
+pub fn most_important(rows: &[Row], count: usize) -> Vec<Row> {
+    let mut order: Vec<usize> = (0..rows.len()).collect();
+    order.sort_by_key(|&index| rows[index].rank);
+    order.truncate(count);
+    order.sort();
+    order.into_iter().map(|index| rows[index].clone()).collect()
+}
+
+/// Draws rows below the header of a card whose top left corner is the origin.
+pub fn draw(rows: &[Row], width: f64, metrics: Metrics) -> Html {
+    let gap = (metrics.pitch / 7.0).round();
+    let row = |(index, row): (usize, &Row)| {
+        let top = metrics.header + metrics.padding / 2.0 + index as f64 * metrics.pitch + gap / 2.0;
+        row.draw(
+            Area::at(metrics.padding, top, width - 2.0 * metrics.padding, metrics.pitch - gap),
+            metrics,
+        )
     };
-    Some((measures, seating.seats().enumerate().map(place).collect()))
+    rows.iter().enumerate().map(row).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_full_card_keeps_its_most_important_rows_in_order() {
+        let rows = [Row::pair(5, "a", ""), Row::pair(9, "b", ""), Row::pair(1, "c", "")];
+        assert_eq!(most_important(&rows, 2), [rows[0].clone(), rows[2].clone()]);
+    }
+
+    #[test]
+    fn a_narrow_row_uses_its_short_wording_and_a_key_keeps_its_name() {
+        let pair = Row::pair(0, "sees 7001 as", "FAIL").or("7001");
+        assert_eq!(pair.fitted(10.0, 70.0), ("7001".to_owned(), "FAIL".to_owned()));
+        let key = Row::new(Kind::Key(""), 0, "user:1000", "\"alice\"");
+        assert_eq!(key.fitted(10.0, 70.0), ("user:1000".to_owned(), String::new()));
+    }
 }

@@ -13,11 +13,9 @@ use web_sys::{Element, HtmlInputElement, KeyboardEvent, PointerEvent};
 use yew::prelude::*;
 
 use super::deeds::partition;
-use super::drawn::Band;
 use super::layout::Layout;
-use super::links::band_path;
 use super::measure::focus;
-use super::plane::{Line, Place};
+use super::plane::{Place, px};
 use crate::asker::use_asker;
 use crate::lab::{Answer, Ask};
 
@@ -25,6 +23,9 @@ use crate::lab::{Answer, Ask};
 pub struct Props {
     pub layout: Rc<Layout>,
     pub ports: Vec<u16>,
+    pub is_cutting: UseStateHandle<bool>,
+    /// The node whose beliefs the stage shows.
+    pub seen_by: Option<u16>,
     /// Whether a link is cut or slow, and whether messages are dropped.
     pub is_cut: bool,
     pub is_dropping: bool,
@@ -40,7 +41,7 @@ type Drag = Option<(Place, Place)>;
 #[component]
 pub fn Tools(props: &Props) -> Html {
     let asker = use_asker();
-    let is_cutting = use_state_eq(|| false);
+    let is_cutting = props.is_cutting.clone();
     let drag = use_state_eq(|| Drag::None);
     let text = use_state_eq(String::new);
     let trouble = use_state_eq(|| None::<AttrValue>);
@@ -79,11 +80,15 @@ pub fn Tools(props: &Props) -> Html {
         Callback::from(move |_: MouseEvent| asker.act(Ask::Do { line: line.to_owned() }))
     };
     let onclick = {
-        let (toggle, wanted) = (toggle.clone(), !*is_cutting);
-        Callback::from(move |_: MouseEvent| toggle.emit(wanted))
+        let toggle = toggle.clone();
+        Callback::from(move |_: MouseEvent| toggle.emit(false))
+    };
+    let on_reality = {
+        let asker = asker.clone();
+        move |_: MouseEvent| asker.play(Ask::See { by: None })
     };
     html! {
-        <div class={classes!("tools", is_cutting.then_some("cutting"))} ref={root}>
+        <div class={classes!("stage-tools", is_cutting.then_some("cutting"))} ref={root}>
             if *is_cutting {
                 <Drawing layout={props.layout.clone()} ports={props.ports.clone()}
                     drag={*drag} on_drag={set(&drag)} on_text={set(&text)}
@@ -91,15 +96,21 @@ pub fn Tools(props: &Props) -> Html {
                 { form(&text, &trouble, &perform) }
             }
             <div class="corner">
-                <button type="button" id="cut" aria-pressed={is_cutting.to_string()} {onclick}
-                    title="Draw a partition (X)">{ "Cut" }</button>
+                if *is_cutting {
+                    <button type="button" {onclick}>{ "Cancel" }</button>
+                }
+                if let Some(port) = props.seen_by {
+                    <button type="button" class="caption" onclick={on_reality}>
+                        { format!("As {port} sees it. Show reality") }
+                    </button>
+                }
                 if props.is_cut {
                     <button type="button" id="heal" onclick={heal("$ heal")}
-                        title="End all cuts and delays">{ "Heal" }</button>
+                        title="End all cuts and delays">{ "Repair network" }</button>
                 }
                 if props.is_dropping {
                     <button type="button" id="undrop" onclick={heal("$ drop none")}
-                        title="Stop dropping messages">{ "Drop none" }</button>
+                        title="Stop dropping messages">{ "Stop dropping" }</button>
                 }
             </div>
         </div>
@@ -151,7 +162,7 @@ fn form(
                 <input type="text" id="cut-groups" value={(**text).clone()} {oninput}
                     autocomplete="off" spellcheck="false" placeholder="7001 | 7000 7002"
                     aria-describedby="cut-trouble" aria-invalid={trouble.is_some().to_string()} />
-                <button type="submit">{ "Cut" }</button>
+                <button type="submit">{ "Split" }</button>
             </div>
             <p id="cut-trouble" role="status">{ for (**trouble).iter().cloned() }</p>
         </form>
@@ -253,7 +264,10 @@ fn Drawing(props: &DrawingProps) -> Html {
     };
     let oncancel = props.on_drag.reform(|_: PointerEvent| None);
     let drawn = props.drag.filter(|(from, to)| from.distance(*to) >= SHORTEST);
-    let band = drawn.map(|(from, to)| band_path(&Band::Across(Line { from, to })));
+    let band = drawn.map(|(from, to)| {
+        let d = format!("M{} {}L{} {}", px(from.x), px(from.y), px(to.x), px(to.y));
+        html! { <path class="stroke" {d} /> }
+    });
     let size = props.layout.size;
     html! {
         <svg class="drawing" ref={ground} viewBox={format!("0 0 {} {}", size.width, size.height)}
@@ -267,10 +281,10 @@ fn Drawing(props: &DrawingProps) -> Html {
 
 /// The step that parts the nodes on either side of a line; nothing if all are on one side.
 fn parted(from: Place, to: Place, layout: &Layout, ports: &[u16]) -> Option<String> {
-    let line = Line { from, to };
-    let is_left = |port: &u16| layout.spot(*port).is_some_and(|it| line.side(it.place) < 0.0);
+    let is_left =
+        |port: &u16| layout.area(*port).is_some_and(|it| it.centre().is_left_of(from, to));
     let placed: Vec<u16> =
-        ports.iter().copied().filter(|port| layout.spot(*port).is_some()).collect();
+        ports.iter().copied().filter(|port| layout.area(*port).is_some()).collect();
     let left: Vec<u16> = placed.iter().copied().filter(is_left).collect();
     let is_parted = from.distance(to) > 1.0 && !left.is_empty() && left.len() < placed.len();
     is_parted.then(|| partition(&left, &placed))
@@ -278,8 +292,9 @@ fn parted(from: Place, to: Place, layout: &Layout, ports: &[u16]) -> Option<Stri
 
 #[cfg(test)]
 mod tests {
+    use super::super::columns::Columns;
+    use super::super::layout::Needs;
     use super::super::plane::Size;
-    use super::super::seating::Seating;
     use super::super::tests::shown;
     use super::*;
 
@@ -287,10 +302,10 @@ mod tests {
     fn a_line_across_the_stage_parts_who_is_on_either_side() {
         let (shown, founding) = shown(3, 1, &[]);
         let size = Size { width: 1000.0, height: 660.0 };
-        let layout = Layout::of(&Seating::of(&shown.stage, &founding), size);
-        let (top, bottom) = (layout.spot(7000).unwrap().place, layout.spot(7001).unwrap().place);
-        let y = f64::midpoint(top.y, bottom.y);
-        let across = (Place::new(10.0, y), Place::new(900.0, y));
+        let needs = Needs { has_bar: true, has_clients: true, has_client_rows: false };
+        let layout = Layout::of(&Columns::of(&shown, &founding), needs, size);
+        let x = layout.area(7000).unwrap().right + 5.0;
+        let across = (Place::new(x, 10.0), Place::new(x, 600.0));
         let line = parted(across.0, across.1, &layout, &shown.ports);
         assert_eq!(line.as_deref(), Some("$ partition 7000 7003 | 7001 7002 7004 7005"));
         let beside = (Place::new(1.0, 1.0), Place::new(1.0, 600.0));

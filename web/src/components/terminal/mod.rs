@@ -3,7 +3,7 @@
 //! - `screen`: what stands on it; `speaker`: who asks, and what helps to type; `history`: the lines
 //!   that were typed.
 //!
-//! A line is read here first, so that a mistake is shown at its place and the line is kept. What a
+//! A line is read here first, so that a mistake is shown at its place. What a
 //! line prints comes from the lab, and is shown as it comes.
 
 mod history;
@@ -13,13 +13,11 @@ mod speaker;
 use std::rc::Rc;
 
 use gloo::utils::document;
-use hashslot_core::words::Span;
 use hashslot_core::world::step::Party;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, HtmlInputElement, KeyboardEvent};
+use web_sys::{ClipboardEvent, Element, HtmlElement, HtmlInputElement, KeyboardEvent};
 use yew::prelude::*;
 
-use super::behind::to_the_present;
 use super::{chosen, spoken};
 use crate::asker::{Asker, use_asker};
 use crate::lab::{Ask, Pause, RunnerAsk, Shown};
@@ -78,13 +76,9 @@ pub fn Terminal(props: &Props) -> Html {
                     onclick={on_close}>{ "\u{d7}" }</button>
             </header>
             <Log rows={screen.rows.clone()} />
-            <Prompt screen={screen.clone()} {ports} {field} is_moving={is_moving} />
+            <Prompt screen={screen.clone()} {ports} {field} follower_at={shown.cli_at} />
             <p class={classes!("aside", is_past.then_some("past"))}>
                 { where_it_acts(shown, is_past) }
-                if is_past {
-                    { " " }
-                    { to_the_present(&asker, shown) }
-                }
             </p>
         </section>
     }
@@ -196,7 +190,8 @@ struct PromptProps {
     screen: UseReducerHandle<Screen>,
     ports: Rc<Vec<u16>>,
     field: NodeRef,
-    is_moving: bool,
+    /// The node that the following client is connected to.
+    follower_at: u16,
 }
 
 /// The line that is being typed.
@@ -204,9 +199,27 @@ struct PromptProps {
 fn Prompt(props: &PromptProps) -> Html {
     let asker = use_asker();
     let screen = &props.screen;
-    let is_moving = props.is_moving;
-    let first = props.ports.first().copied().unwrap_or_default();
-    let prompt = screen.prompt(first);
+    let prompt = screen.speaker.prompt(props.follower_at);
+    {
+        let (screen, prompt, asker) = (screen.clone(), prompt.clone(), asker.clone());
+        use_effect_with((screen.pasted.len(), screen.is_waiting), move |_| {
+            if let Some(line) = screen.pasted.front().filter(|_| !screen.is_waiting) {
+                screen.dispatch(Deed::TakePasted);
+                enter(&screen, line, &prompt, &asker);
+            }
+        });
+    }
+    let on_paste = {
+        let screen = screen.clone();
+        move |event: Event| {
+            let data = event.unchecked_ref::<ClipboardEvent>().clipboard_data();
+            let text = data.and_then(|it| it.get_data("text").ok()).unwrap_or_default();
+            if text.trim().contains(['\n', '\r']) {
+                event.prevent_default();
+                screen.dispatch(Deed::Paste(text));
+            }
+        }
+    };
     let on_text = {
         let screen = screen.clone();
         move |event: InputEvent| {
@@ -222,7 +235,7 @@ fn Prompt(props: &PromptProps) -> Html {
             let deed = match (event.key().as_str(), event.ctrl_key()) {
                 ("l", true) => Deed::Clear,
                 // With something selected the key copies.
-                ("c", true) if !is_selecting(&event) => Deed::Cancel(first),
+                ("c", true) if !is_selecting(&event) => Deed::Cancel(prompt.clone()),
                 ("ArrowUp", _) => Deed::Older,
                 ("ArrowDown", _) => Deed::Newer,
                 ("Tab", _) if !event.shift_key() && !screen.typed.is_empty() => {
@@ -234,7 +247,7 @@ fn Prompt(props: &PromptProps) -> Html {
                 }
                 ("Enter", _) if !event.is_composing() => {
                     event.prevent_default();
-                    return enter(&screen, &prompt, is_moving, &asker);
+                    return enter(&screen, &screen.typed, &prompt, &asker);
                 }
                 _ => return,
             };
@@ -253,7 +266,7 @@ fn Prompt(props: &PromptProps) -> Html {
                         <span>{ &screen.typed }</span>{ hint.clone() }
                     </span>
                     <input type="text" id="terminal-line" ref={props.field.clone()}
-                        value={screen.typed.clone()} oninput={on_text} onkeydown={on_key}
+                        value={screen.typed.clone()} oninput={on_text} onkeydown={on_key} onpaste={on_paste}
                         aria-describedby="terminal-hint"
                         aria-invalid={screen.mistake.is_some().to_string()}
                         autocapitalize="off" autocomplete="off" autocorrect="off"
@@ -277,9 +290,10 @@ fn wrong(mistake: &Mistake) -> Html {
 }
 
 /// Does what was typed.
-fn enter(screen: &UseReducerHandle<Screen>, prompt: &str, is_moving: bool, asker: &Asker) {
-    let typed = screen.typed.trim();
-    let (word, rest) = typed.split_once(' ').unwrap_or((typed, ""));
+fn enter(screen: &UseReducerHandle<Screen>, typed: &str, prompt: &str, asker: &Asker) {
+    let typed = typed.trim();
+    let own = typed.strip_prefix("$ ").filter(|it| it.starts_with("help")).unwrap_or(typed);
+    let (word, rest) = own.split_once(' ').unwrap_or((own, ""));
     let prompt = prompt.to_owned();
     match word.to_ascii_lowercase().as_str() {
         _ if screen.is_waiting => {}
@@ -293,14 +307,9 @@ fn enter(screen: &UseReducerHandle<Screen>, prompt: &str, is_moving: bool, asker
         _ => {
             let line = screen.speaker.line(typed);
             if let Some(mistake) = mistake_in(&line) {
-                return screen.dispatch(Deed::Wrong(mistake));
+                return screen.dispatch(Deed::Wrong(prompt, mistake));
             }
             screen.dispatch(Deed::Enter(prompt));
-            // While the page still shows what the last line did, this one follows it; what is done
-            // where the page stands still begins there.
-            if is_moving {
-                asker.look(Ask::Seek { elapsed: Span::MAX });
-            }
             let dispatch = screen.dispatcher();
             asker.act_then(Ask::Do { line }, move |answer| {
                 dispatch.dispatch(Deed::Heard(answer.clone()));

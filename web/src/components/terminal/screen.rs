@@ -1,6 +1,7 @@
 //! What stands on the terminal: the lines that were typed and printed, what is being typed, and
 //! what was wrong with it.
 
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 use hashslot_core::world::step::Line;
@@ -12,6 +13,9 @@ use crate::lab::Answer;
 
 /// So many lines stay.
 const LINES_MAX: usize = 1_000;
+
+const NO_CONNECTION: &str = "(hint) This node does not answer. Choose another one in the list above, \
+                             or start the line with its port, as in: 7000> PING";
 
 /// A line on the screen.
 #[derive(Clone, Debug, PartialEq)]
@@ -35,8 +39,8 @@ pub struct Screen {
     pub rows: Vec<Row>,
     pub typed: AttrValue,
     pub speaker: Speaker,
-    /// Where the following client stands; nothing before it was used.
-    pub follower_at: Option<u16>,
+    /// Pasted lines that wait for their turn.
+    pub pasted: VecDeque<String>,
     pub mistake: Option<Mistake>,
     pub is_waiting: bool,
     count: usize,
@@ -50,8 +54,12 @@ pub enum Deed {
     Complete(Rc<Vec<u16>>),
     Older,
     Newer,
-    /// Forgets what is being typed.
-    Cancel(u16),
+    /// Forgets what is being typed behind this prompt, and the pasted lines.
+    Cancel(String),
+    /// Several lines were pasted.
+    Paste(String),
+    /// Puts the first pasted line into the field.
+    TakePasted,
     Clear,
     /// An empty line was entered.
     Blank(String),
@@ -59,7 +67,8 @@ pub enum Deed {
     Enter(String),
     /// A word of the terminal's own.
     Help(String, String),
-    Wrong(Mistake),
+    /// The line behind this prompt cannot be read.
+    Wrong(String, Mistake),
     Heard(Answer),
     /// Another lesson: another cluster.
     Reset,
@@ -93,8 +102,14 @@ impl Reducible for Screen {
                     screen.typed = line.into();
                 }
             }
-            Deed::Cancel(first) => {
-                let prompt = screen.prompt(first);
+            Deed::Paste(text) => {
+                let whole = format!("{}{text}", std::mem::take(&mut screen.typed));
+                let lines = whole.split(['\n', '\r']).filter(|line| !line.trim().is_empty());
+                screen.pasted.extend(lines.map(str::to_owned));
+            }
+            Deed::TakePasted => screen.typed = screen.pasted.pop_front().unwrap_or_default().into(),
+            Deed::Cancel(prompt) => {
+                screen.pasted.clear();
                 screen.push(Some(prompt), format!("{}^C", self.typed));
                 screen.typed = AttrValue::default();
                 screen.mistake = None;
@@ -112,20 +127,18 @@ impl Reducible for Screen {
                 screen.enter(prompt);
                 help(&name).into_iter().for_each(|line| screen.push(None, line));
             }
-            Deed::Wrong(mistake) => screen.mistake = Some(mistake),
+            Deed::Wrong(prompt, mistake) => {
+                screen.enter(prompt);
+                screen.refuse(mistake);
+            }
             Deed::Heard(answer) => screen.hear(answer),
-            Deed::Reset => screen.follower_at = None,
+            Deed::Reset => screen.pasted.clear(),
         }
         Rc::new(screen)
     }
 }
 
 impl Screen {
-    /// The prompt of who speaks; `first` is where a client that was never used begins.
-    pub fn prompt(&self, first: u16) -> String {
-        self.speaker.prompt(self.follower_at.unwrap_or(first))
-    }
-
     fn push(&mut self, prompt: Option<String>, text: impl Into<AttrValue>) {
         self.rows.push(Row { number: self.count, prompt, text: text.into() });
         self.count += 1;
@@ -138,6 +151,14 @@ impl Screen {
         self.history.add(line.trim());
         self.push(Some(prompt), line);
         self.mistake = None;
+    }
+
+    /// Shows a mistake. The pasted lines after it are listed, and not run.
+    fn refuse(&mut self, mistake: Mistake) {
+        self.mistake = Some(mistake);
+        for line in std::mem::take(&mut self.pasted) {
+            self.push(None, format!("(not run) {line}"));
+        }
     }
 
     fn complete(&mut self, ports: &[u16]) {
@@ -153,18 +174,15 @@ impl Screen {
     fn hear(&mut self, answer: Answer) {
         self.is_waiting = false;
         match answer {
-            Answer::Did { printed, cli_at, .. } => {
-                self.follower_at = Some(cli_at);
+            Answer::Did { printed, .. } => {
                 // What is printed may have several lines.
                 let lines = printed.iter().flat_map(|text| text.split('\n'));
                 lines.for_each(|line| self.push(None, line.to_owned()));
+                if printed.iter().any(|line| line.starts_with("Could not connect")) {
+                    self.push(None, NO_CONNECTION);
+                }
             }
-            Answer::Refused { hint } => {
-                // It was a line, and could not be done: it comes back to be mended.
-                let line = self.rows.pop().map(|row| row.text).unwrap_or_default();
-                self.typed = line;
-                self.mistake = Some(Mistake { message: hint, place: None });
-            }
+            Answer::Refused { hint } => self.refuse(Mistake { message: hint, place: None }),
             _ => {}
         }
     }
@@ -201,29 +219,36 @@ mod tests {
         let mut ask = |ask: Ask| lab.handle(Request { id: 1, ask }).remove(0).answer;
         ask(Ask::Open { lesson: "a-master-dies".to_owned() });
         let screen = after(Rc::new(Screen::default()), Deed::Type("SET foo 1".to_owned()));
-        assert_eq!(screen.prompt(7000), "127.0.0.1:7000>");
-        let prompt = screen.prompt(7000);
-        let screen = after(screen, Deed::Enter(prompt));
+        let screen = after(screen, Deed::Enter("127.0.0.1:7000>".to_owned()));
         let screen = after(screen, Deed::Heard(ask(Ask::Do { line: "> SET foo 1".to_owned() })));
         let redirected = "-> Redirected to slot [12182] located at 127.0.0.1:7002";
         assert_eq!(texts(&screen), ["SET foo 1", redirected, "OK"]);
-        assert_eq!(screen.prompt(7000), "127.0.0.1:7002>");
+        let Answer::Shown(shown) = ask(Ask::CatchUp) else { panic!("the present is shown") };
+        assert_eq!(screen.speaker.prompt(shown.cli_at), "127.0.0.1:7002>");
         assert!(screen.typed.is_empty() && !screen.is_waiting);
     }
 
     #[test]
-    fn a_wrong_line_is_not_lost() {
+    fn a_wrong_line_leaves_the_field_and_is_in_the_history() {
         let mistake = mistake_in("$ kil 7001").unwrap();
         assert_eq!(mistake.place, Some(("$ kil 7001".to_owned(), "  ^^^".to_owned())));
         assert!(mistake.message.contains("kill"), "{}", mistake.message);
         assert_eq!(mistake_in("> GET a"), None);
         let screen = after(Rc::new(Screen::default()), Deed::Type("kil 7001".to_owned()));
-        let screen = after(screen, Deed::Wrong(mistake));
-        assert_eq!(screen.typed, "kil 7001");
-        let screen = after(screen, Deed::Enter("$".to_owned()));
+        let screen = after(screen, Deed::Wrong("$".to_owned(), mistake));
+        assert!(screen.typed.is_empty() && screen.mistake.is_some());
+        assert_eq!(after(screen, Deed::Older).typed, "kil 7001");
+    }
+
+    #[test]
+    fn pasted_lines_wait_for_their_turn_and_stop_at_a_refusal() {
+        let screen =
+            after(Rc::new(Screen::default()), Deed::Paste("GET a\r\n\r\nGET b\n".to_owned()));
+        let screen = after(after(screen, Deed::TakePasted), Deed::Enter(">".to_owned()));
         let refused = Answer::Refused { hint: "it cannot be done".to_owned() };
         let screen = after(screen, Deed::Heard(refused));
-        assert!(screen.typed == "kil 7001" && screen.rows.is_empty() && screen.mistake.is_some());
+        assert_eq!(texts(&screen), ["GET a", "(not run) GET b"]);
+        assert!(screen.typed.is_empty() && screen.pasted.is_empty());
     }
 
     #[test]

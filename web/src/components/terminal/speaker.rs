@@ -60,6 +60,7 @@ impl Speaker {
             _ if Line::has_prompt(typed) || Line::call_of_redis_cli(typed).is_some() => {
                 typed.to_owned()
             }
+            _ if is_only_a_verb(typed) => format!("$ {typed}"),
             Speaker::Follow => format!("> {typed}"),
             Speaker::Node(port) => format!("{port}> {typed}"),
             Speaker::Named(name) => format!("{name}> {typed}"),
@@ -112,6 +113,12 @@ impl Speaker {
         let gap = if typed.ends_with(' ') { "" } else { " " };
         (!rest.is_empty()).then(|| format!("{gap}{rest}"))
     }
+}
+
+/// Whether a line begins with a verb of the simulator that is no command of Redis.
+fn is_only_a_verb(typed: &str) -> bool {
+    let name = typed.split(' ').next().unwrap_or_default();
+    verb(name).is_some() && !is_command_too(name)
 }
 
 /// The arguments of a usage, each with its brackets.
@@ -212,6 +219,8 @@ mod tests {
         assert_eq!(Speaker::Node(7000).line("GET a"), "7000> GET a");
         assert_eq!(Speaker::Hand.line("kill 7001"), "$ kill 7001");
         assert_eq!(Speaker::Follow.line("$ kill 7001"), "$ kill 7001");
+        assert_eq!(Speaker::Node(7000).line("restart 7001"), "$ restart 7001");
+        assert_eq!(Speaker::Follow.line("config get save"), "> config get save");
         assert_eq!(Speaker::Hand.line("7001> GET a"), "7001> GET a");
         for speaker in [Speaker::Follow, Speaker::Hand, Speaker::Node(1), Speaker::parse("app")] {
             assert_eq!(Speaker::parse(&speaker.value()), speaker);

@@ -1,0 +1,143 @@
+//! Nodes and keys in the prose. Each has the colour of its card, and pointing at either marks both.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use gloo::events::EventListener;
+use gloo::utils::document;
+use hashslot_core::lesson::Block;
+use hashslot_core::node::spec_of;
+use hashslot_core::view::owner_in;
+use hashslot_core::words::{Slot, quote_arg, slot_of_key};
+use hashslot_core::world::step::{Line, Step};
+use wasm_bindgen::JsCast;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::stage::{Columns, hue_class};
+use crate::lab::{Lesson, Shown};
+
+/// The colour of each port and key that the prose may name.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Palette(Rc<BTreeMap<String, Option<u16>>>);
+
+#[hook]
+pub fn use_palette(lesson: Option<&Arc<Lesson>>, shown: Option<&Shown>) -> Palette {
+    let identity = lesson.map(|lesson| Arc::as_ptr(lesson) as usize);
+    let keys = use_memo(identity, |_| lesson.map(|lesson| keys_of(lesson)).unwrap_or_default());
+    let Some((lesson, shown)) = lesson.zip(shown).filter(|(_, it)| it.live.is_none()) else {
+        return Palette::default();
+    };
+    let columns = Columns::of(shown, &lesson.front.cluster);
+    let nodes = columns.seats().map(|seat| (seat.port.to_string(), seat.hue));
+    let hue = |slot: Slot| columns.hue(owner_in(&shown.stage.ring, slot)?);
+    let keys = keys.iter().map(|(name, slot)| (format!("key {name}"), hue(*slot)));
+    Palette(Rc::new(nodes.chain(keys).collect()))
+}
+
+/// The keys that the steps of a lesson use, with their slots.
+fn keys_of(lesson: &Lesson) -> BTreeMap<String, Slot> {
+    let mut keys = BTreeMap::new();
+    let mut add = |step: &Step| {
+        let Step::Command { args, .. } = step else { return };
+        let found = spec_of(args).into_iter().flat_map(|spec| spec.keys_of(args));
+        keys.extend(found.map(|key| (quote_arg(key), slot_of_key(key))));
+    };
+    for block in &lesson.blocks {
+        match block {
+            Block::Predict(predict) => add(&predict.step),
+            Block::Lab(lab) => lab.exchanges.iter().for_each(|exchange| match &exchange.action {
+                Line::Step(step) => add(step),
+                Line::Ask(_) => {}
+            }),
+            _ => {}
+        }
+    }
+    keys
+}
+
+#[derive(Properties, PartialEq)]
+struct Props {
+    text: AttrValue,
+    is_code: bool,
+}
+
+#[component]
+fn Mention(props: &Props) -> Html {
+    let Palette(hues) = use_context::<Palette>().unwrap_or_default();
+    let reference =
+        if props.is_code { format!("key {}", props.text) } else { props.text.to_string() };
+    let hue = hues.get(&reference).copied();
+    let class = hue.map(|hue| classes!("mention", hue_class(hue)));
+    let reference = hue.map(|_| reference);
+    let tag = if props.is_code { "code" } else { "span" };
+    html! { <@{tag} {class} data-ref={reference}>{ &props.text }</@> }
+}
+
+/// Inline code, which may be a key.
+pub fn code(text: &str) -> Html {
+    html! { <Mention text={text.to_owned()} is_code=true /> }
+}
+
+/// Plain text, in which numbers may be ports.
+pub fn words(text: &str) -> Html {
+    let part = |(part, is_port): (&str, bool)| match is_port {
+        true => html! { <Mention text={part.to_owned()} is_code=false /> },
+        false => html! { { part.to_owned() } },
+    };
+    split_at_ports(text).into_iter().map(part).collect()
+}
+
+/// The parts of a text, each with whether it is a number of four digits that stands alone.
+fn split_at_ports(text: &str) -> Vec<(&str, bool)> {
+    let (mut parts, mut begin, mut at) = (Vec::new(), 0, 0);
+    for word in text.split_inclusive(|letter: char| !letter.is_alphanumeric()) {
+        let digits = word.trim_end_matches(|letter: char| !letter.is_alphanumeric());
+        let is_in_address = text[..at].ends_with(':');
+        if digits.len() == 4 && digits.bytes().all(|it| it.is_ascii_digit()) && !is_in_address {
+            parts.extend([(&text[begin..at], false), (digits, true)]);
+            begin = at + digits.len();
+        }
+        at += word.len();
+    }
+    parts.push((&text[begin..], false));
+    parts
+}
+
+/// Marks every element that has the same `data-ref` as the one under the pointer or the focus.
+#[hook]
+pub fn use_pointing() {
+    use_effect_with((), |()| {
+        let listeners =
+            ["pointerover", "focusin"].map(|name| EventListener::new(&document(), name, point));
+        move || drop(listeners)
+    });
+}
+
+fn point(event: &web_sys::Event) {
+    let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+    let pointed = target.and_then(|it| it.closest("[data-ref]").ok()??.get_attribute("data-ref"));
+    let selector = if pointed.is_some() { "[data-ref]" } else { "[data-pointed]" };
+    let Ok(all) = document().query_selector_all(selector) else { return };
+    for element in (0..all.length()).filter_map(|index| all.get(index)) {
+        let element: Element = element.unchecked_into();
+        let is_same = element.get_attribute("data-ref") == pointed;
+        // The name of the attribute is valid.
+        element.toggle_attribute_with_force("data-pointed", is_same).ok();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_number_that_stands_alone_may_be_a_port() {
+        let parts = split_at_ports("Ask 7000, not 17000 or host:7001. Café 7002");
+        let ports: Vec<&str> = parts.iter().filter(|it| it.1).map(|it| it.0).collect();
+        assert_eq!(ports, ["7000", "7002"]);
+        let whole: String = parts.iter().map(|it| it.0).collect();
+        assert_eq!(whole, "Ask 7000, not 17000 or host:7001. Café 7002");
+    }
+}

@@ -1,0 +1,71 @@
+//! The bar at the foot of the lesson. It stays in view, so there is always a visible next action.
+
+use gloo::events::EventListener;
+use web_sys::ScrollLogicalPosition;
+use yew::prelude::*;
+
+use super::lesson::{element, scroll_to};
+use crate::asker::use_asker;
+use crate::lab::{Ask, RunnerAsk};
+
+/// What the bar offers.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Next {
+    /// Runs this block, which has this many steps left.
+    Run { block: usize, steps: usize },
+    /// Skips the rest of the playback.
+    Skip,
+    /// The control is in the current block. The bar leads there while it is out of view.
+    Below(usize, RunnerAsk),
+}
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub next: Next,
+}
+
+#[component]
+pub fn NextAction(props: &Props) -> Html {
+    let asker = use_asker();
+    let is_below = use_state_eq(|| false);
+    let setter = is_below.setter();
+    use_effect_with(props.next.clone(), move |_| {
+        let check = move || setter.set(is_primary_below().unwrap_or(false));
+        check();
+        let listener =
+            element("main.lesson").map(|it| EventListener::new(&it, "scroll", move |_| check()));
+        move || drop(listener)
+    });
+    let (id, class, words, ask) = match props.next {
+        Next::Run { block, steps } => {
+            let words = if steps == 1 {
+                "Run \u{2192}".to_owned()
+            } else {
+                format!("Run {steps} steps \u{2192}")
+            };
+            ("primary", "primary run", words, Some(Ask::RunBlock { block }))
+        }
+        Next::Skip => ("primary", "skip", "Skip ahead \u{2192}".to_owned(), Some(Ask::CatchUp)),
+        Next::Below(..) if *is_below => ("read-on", "read-on", "Read on \u{2193}".to_owned(), None),
+        Next::Below(..) => return Html::default(),
+    };
+    let onclick = move |_: MouseEvent| match &ask {
+        Some(Ask::CatchUp) => asker.look(Ask::CatchUp),
+        Some(ask) => asker.act_in_lesson(ask.clone()),
+        None => {
+            element("#primary").iter().for_each(|it| scroll_to(it, ScrollLogicalPosition::Center))
+        }
+    };
+    // The keyboard's focus is on the control itself.
+    let tabindex = (id != "primary").then_some("-1");
+    html! {
+        <p class={classes!("next-action", (id != "primary").then_some("floating"))}>
+            <button {id} {class} {tabindex} type="button" {onclick}>{ words }</button>
+        </p>
+    }
+}
+
+fn is_primary_below() -> Option<bool> {
+    let bottom = |selector| Some(element(selector)?.get_bounding_client_rect().bottom());
+    Some(bottom("#primary")? > bottom("main.lesson")? + 1.0)
+}

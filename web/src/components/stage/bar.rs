@@ -1,0 +1,124 @@
+//! The bar of 16,384 slots, the funnels that join it to the masters, and the pins of keys.
+
+use hashslot_core::view::scene::{KeyFocus, MessageKind};
+use hashslot_core::view::{Arc, Truth};
+use hashslot_core::words::{Layer, Slot};
+use yew::prelude::*;
+
+use super::columns::hue_class;
+use super::labels::{Labels, rect, text};
+use super::layers::Sources;
+use super::layout::Layout;
+use super::plane::{Area, Place, px};
+use super::text::Font;
+
+/// A run is at least this wide, so that a single slot can be seen.
+const RUN_MIN: f64 = 4.0;
+const FUNNELS_MAX: usize = 24;
+const PINS_MAX: usize = 3;
+
+pub fn bar(sources: &Sources, layout: &Layout) -> Html {
+    let ring = &sources.stage.ring;
+    let has_funnels = layout.is_one_band && ring.len() <= FUNNELS_MAX;
+    let width = |arc: &&Arc| arc.slots.last.number() - arc.slots.first.number();
+    let mut arcs: Vec<&Arc> = ring.iter().collect();
+    // Narrow runs are drawn last, on top of their neighbours.
+    arcs.sort_by_key(|arc| std::cmp::Reverse(width(arc)));
+    let runs = arcs.into_iter().map(|arc| run(sources, layout, arc, has_funnels));
+    html! { <g class="slots" aria-hidden="true">{ for runs }</g> }
+}
+
+fn run(sources: &Sources, layout: &Layout, arc: &Arc, has_funnel: bool) -> Html {
+    let (first, last) = (arc.slots.first.number(), arc.slots.last.number());
+    let (left, right) = (layout.slot_x(first.into()), layout.slot_x(u32::from(last) + 1));
+    let area = Area::around(
+        Area { left, right, ..layout.bar }.centre(),
+        (right - left - 2.0).max(RUN_MIN),
+        layout.bar.height(),
+    );
+    let owner = arc.owner.and_then(|owner| sources.node(owner));
+    let is_down = owner.is_some_and(|node| sources.truth_of(node) == Some(Truth::Gone));
+    let (class, state) = match owner {
+        None => (Some("unowned"), ": no owner"),
+        Some(_) if is_down => (Some("unowned"), ": owner is down"),
+        Some(_) => (None, ""),
+    };
+    let (range, size) = (format!("{first}\u{2013}{last}"), layout.metrics.font - 0.5);
+    let wordings = [&format!("slots {range}{state}"), &format!("{range}{state}"), &range[..], ""];
+    let label = Font::Bold.choose(&wordings, size, area.width() - 8.0);
+    let funnel =
+        arc.owner.and_then(|owner| layout.spots.get(&owner)).filter(|it| has_funnel && it.row == 0);
+    let funnel = funnel.map(|spot| {
+        let card = spot.area;
+        let corners = [
+            (area.left, area.bottom),
+            (area.right, area.bottom),
+            (card.right - 6.0, card.top),
+            (card.left + 6.0, card.top),
+        ];
+        format!("M{}z", corners.map(|(x, y)| format!("{} {}", px(x), px(y))).join(" "))
+    });
+    html! {
+        <g class={classes!("slots-run", hue_class(arc.owner.and_then(|it| layout.hue(it))), class)}>
+            if let Some(d) = funnel { <path class="funnel" {d} /> }
+            { rect("run", area, 5.0_f64.min(area.width() / 2.0)) }
+            { text(&label, Font::Bold, size, area.centre(), "middle") }
+        </g>
+    }
+}
+
+/// Marks the slots of the shown command's keys, and the slots that are moving.
+pub fn pins(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Html {
+    let mut pins: Vec<(Slot, [String; 2])> = Vec::new();
+    let open =
+        sources.scene.nodes.iter().flat_map(|node| node.keys.open.iter().map(|it| (node.port, it)));
+    let moving = open.filter_map(|(port, open)| {
+        let target = if open.is_importing { port } else { open.peer? };
+        Some((
+            open.slot,
+            [format!("slot {} is moving to {target}", open.slot), format!("slot {}", open.slot)],
+        ))
+    });
+    let is_exchange = sources.scene.messages.iter().any(|it| it.kind == MessageKind::Command);
+    let keys =
+        sources.scene.focus.iter().filter(|_| is_exchange && sources.layers.has(Layer::Keys));
+    for pin in moving.chain(keys.map(|key| (key.slot, wordings(key, &sources.scene.focus)))) {
+        if pins.len() < PINS_MAX && pins.iter().all(|known| known.0 != pin.0) {
+            pins.push(pin);
+        }
+    }
+    let size = layout.metrics.font;
+    let pin = |(slot, wordings): &(Slot, [String; 2])| {
+        let head = Place::new(layout.slot_x(slot.number().into()), layout.bar.top - 10.0);
+        let choices = wordings.iter().skip(usize::from(layout.is_narrow()));
+        let label = choices.into_iter().find_map(|wording| {
+            let wording = Font::Bold.fit(wording, size, layout.bar.width() * 0.7);
+            let width = Font::Bold.width(&wording, size);
+            let beside = [1.0, -1.0].map(|side| head.plus(side * (width / 2.0 + 9.0), -1.0));
+            let fits = |it: &Place| (width / 2.0..layout.size.width - width / 2.0).contains(&it.x);
+            let places = beside.into_iter().filter(fits).chain([head.plus(0.0, -size - 6.0)]);
+            let area = labels.place((width, size + 4.0), places)?;
+            Some(text(&wording, Font::Bold, size, area.centre(), "middle"))
+        });
+        html! {
+            <g class="pin" data-slot={slot.to_string()}>
+                <path d={format!("M{} {}v12m0 {}v7", px(head.x), px(head.y), px(layout.bar.height() - 4.0))} />
+                <circle cx={px(head.x)} cy={px(head.y)} r="4" />
+                { label.unwrap_or_default() }
+            </g>
+        }
+    };
+    html! { <g aria-hidden="true">{ for pins.iter().map(pin) }</g> }
+}
+
+fn wordings(key: &KeyFocus, all: &[KeyFocus]) -> [String; 2] {
+    let KeyFocus { name, slot, crc, .. } = key;
+    let hashed = key.tag.as_ref().unwrap_or(name);
+    let shares_slot = all.iter().any(|other| other.slot == *slot && other.name != *name);
+    let long = match &key.tag {
+        _ if key.is_asked => format!("CRC16({hashed}) = {crc}, mod 16384 = slot {slot}"),
+        Some(tag) if shares_slot => format!("all keys with {{{tag}}} are in slot {slot}"),
+        _ => format!("{name} is in slot {slot}"),
+    };
+    [long, format!("{hashed}: {slot}")]
+}

@@ -1,0 +1,248 @@
+//! The card of a node. Its frame and header show the truth about the process; its rows come from
+//! the layers. Seen by one node, the other cards show only what that node believes.
+
+use hashslot_core::node::Opinion;
+use hashslot_core::view::{NodeOnStage, RoleOnStage, Truth};
+use web_sys::KeyboardEvent;
+use yew::prelude::*;
+
+use super::columns::hue_class;
+use super::labels::{rect, text};
+use super::layers::Sources;
+use super::layout::{LABELLED_MIN, Metrics, Spot};
+use super::plane::{Area, Place, px};
+use super::rows::{self, Row};
+use super::text::Font;
+
+/// All that a card draws. Equal cards are not rendered again.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Card {
+    pub port: u16,
+    pub area: Area,
+    pub hue: Option<u16>,
+    pub role: RoleOnStage,
+    /// `None` if the stage shows the beliefs of another node.
+    pub truth: Option<Truth>,
+    /// What the lesson calls it; `server` if it has nothing to do with any other.
+    pub name: Option<String>,
+    /// The right part of the header, and a shorter wording.
+    pub note: [String; 2],
+    pub rows: Vec<Row>,
+    /// The nodes that flag it PFAIL or SDOWN, and those that flag it FAIL or ODOWN.
+    pub flagged_by: [Vec<u16>; 2],
+    pub is_marked: bool,
+    /// Whether it is a tile or a cell, which has no header.
+    pub is_tile: bool,
+    /// All of it as text, with the rows that have no room.
+    pub description: String,
+}
+
+impl Card {
+    pub fn of(sources: &Sources, node: &NodeOnStage, spot: Spot, metrics: Option<Metrics>) -> Card {
+        let truth = sources.truth_of(node);
+        let all = sources.rows_of(node);
+        let rows = rows::most_important(&all, metrics.map_or(0, |it| it.rows(spot.area.height())));
+        let height = metrics.map_or(spot.area.height(), |it| it.height(rows.len()));
+        let flagged = |flags: [Opinion; 2]| {
+            node.opinions.iter().filter(|it| flags.contains(&it.opinion)).map(|it| it.by).collect()
+        };
+        let follows = |it: &NodeOnStage| it.role == RoleOnStage::Replica { of: Some(node.port) };
+        let is_alone = sources.stage.ring.is_empty()
+            && node.role == RoleOnStage::Master
+            && node.opinions.is_empty()
+            && !sources.stage.nodes.iter().any(follows);
+        let name =
+            sources.name_of(&node.port.to_string()).or(is_alone.then(|| "server".to_owned()));
+        let called =
+            name.as_ref().map_or(node.port.to_string(), |it| format!("{} ({it})", node.port));
+        let role = said_role(node.role);
+        let state = match truth {
+            Some(Truth::Running) => format!("{called} is running, {role}."),
+            Some(Truth::Paused) => format!("{called} is paused, {role}."),
+            Some(Truth::Gone) => format!("The process of {called} is stopped; it was {role}."),
+            None => format!("{called}, believed to be {role}."),
+        };
+        Card {
+            port: node.port,
+            area: Area { bottom: spot.area.top + height, ..spot.area },
+            hue: spot.hue,
+            role: node.role,
+            truth,
+            name,
+            note: note(sources, node, truth),
+            description: all.iter().fold(state, |text, row| format!("{text} {}", row.spoken())),
+            rows,
+            flagged_by: [[Opinion::Pfail, Opinion::Sdown], [Opinion::Fail, Opinion::Odown]]
+                .map(flagged),
+            is_marked: sources.is_marked(node.port),
+            is_tile: metrics.is_none(),
+        }
+    }
+
+    fn header(&self, metrics: Metrics) -> Html {
+        let (size, y) = (metrics.font, metrics.header / 2.0);
+        let (port, end) = (self.port.to_string(), self.area.width() - metrics.padding);
+        let mut x = metrics.padding + Font::Bold.width(&port, size + 4.0) + size / 2.0;
+        let role = self.name.as_deref().unwrap_or(role_class(self.role));
+        // That a process is not running matters more than its role.
+        let is_halted = matches!(self.truth, Some(Truth::Gone | Truth::Paused));
+        let both = Font::Sans.width(role, size) + Font::Sans.width(&self.note[1], size) + size;
+        let role = if is_halted && x + both > end { "" } else { role };
+        let role =
+            Font::Sans.choose(&[role, if self.name.is_some() { role } else { "" }], size, end - x);
+        let role_at = Place::new(x, y);
+        x += if role.is_empty() { 0.0 } else { Font::Sans.width(&role, size) + size * 0.8 };
+        let note = Font::Sans.choose(&[&self.note[0], &self.note[1], ""], size, end - x);
+        html! {
+            <g class="header">
+                { text(&port, Font::Bold, size + 4.0, Place::new(metrics.padding, y), "port") }
+                { text(&role, Font::Sans, size, role_at, "role") }
+                { text(&note, Font::Sans, size, Place::new(end, y), "end") }
+            </g>
+        }
+    }
+
+    /// The card with its top left corner at the origin.
+    pub fn body(&self, metrics: Metrics) -> Html {
+        let whole = Area::at(0.0, 0.0, self.area.width(), self.area.height());
+        if self.is_tile {
+            let size = (whole.width() / 3.4).min(15.0);
+            let [suspected, failed] = self.flagged_by.each_ref().map(|by| !by.is_empty());
+            return html! {
+                <>
+                    { rect("frame head", whole, (whole.height() / 4.0).min(7.0)) }
+                    if whole.width() >= LABELLED_MIN {
+                        <g class="header">
+                            { text(&self.port.to_string(), Font::Bold, size, whole.centre(), "port middle") }
+                        </g>
+                    }
+                    if failed || suspected {
+                        { rect(if failed { "flag tone-bad" } else { "flag tone-warn" }, whole.grown(1.5), 4.0) }
+                    }
+                </>
+            };
+        }
+        let (radius, width, header) = (metrics.padding, whole.width(), metrics.header);
+        let corner = |x: f64, y: f64| format!("a{0} {0} 0 0 1 {1} {2}", px(radius), px(x), px(y));
+        let head = format!(
+            "M0 {}V{}{}H{}{}V{0}z",
+            px(header),
+            px(radius),
+            corner(radius, -radius),
+            px(width - radius),
+            corner(radius, radius),
+        );
+        html! {
+            <>
+                { rect("frame", whole, radius) }
+                if self.rows.is_empty() {
+                    { rect("head", whole, radius) }
+                } else {
+                    <path class="head" d={head} />
+                }
+                { self.header(metrics) }
+                { rows::draw(&self.rows, width, metrics) }
+            </>
+        }
+    }
+
+    pub fn classes(&self) -> Classes {
+        let marked = self.is_marked.then_some("marked");
+        classes!(
+            "card-shape",
+            hue_class(self.hue),
+            role_class(self.role),
+            truth_class(self.truth),
+            marked
+        )
+    }
+
+    pub fn transform(&self) -> String {
+        format!("translate({} {})", px(self.area.left), px(self.area.top))
+    }
+}
+
+fn note(sources: &Sources, node: &NodeOnStage, truth: Option<Truth>) -> [String; 2] {
+    let is_busy = sources.scene.node(node.port).is_some_and(|it| it.opinions.is_busy);
+    let slots: u32 =
+        node.slots.iter().map(|it| u32::from(it.last.number() - it.first.number()) + 1).sum();
+    let same = |text: String| [text.clone(), text];
+    match (truth, node.role) {
+        (Some(Truth::Gone), _) => ["process stopped", "stopped"].map(str::to_owned),
+        (Some(Truth::Paused), _) if is_busy => ["busy with one command", "busy"].map(str::to_owned),
+        (Some(Truth::Paused), _) => same("paused".to_owned()),
+        (_, RoleOnStage::Replica { of: Some(master) }) => same(format!("of {master}")),
+        (_, RoleOnStage::Master) if !sources.stage.ring.is_empty() => same(match slots {
+            0 => "no slots".to_owned(),
+            1 => "1 slot".to_owned(),
+            _ => format!("{slots} slots"),
+        }),
+        _ => same(String::new()),
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub card: Card,
+    pub metrics: Metrics,
+    /// Whether Tab reaches it. The arrow keys reach every node.
+    pub is_tab_stop: bool,
+    pub on_open: Callback<u16>,
+}
+
+#[component]
+pub fn Node(props: &Props) -> Html {
+    let Props { card, metrics, is_tab_stop, on_open } = props;
+    let port = card.port;
+    let onclick = on_open.reform(move |_: MouseEvent| port);
+    let on_open = on_open.clone();
+    let onkeydown = move |event: KeyboardEvent| {
+        if matches!(event.key().as_str(), "Enter" | " ") {
+            event.prevent_default();
+            event.stop_propagation();
+            on_open.emit(port);
+        }
+    };
+    let [pfail, fail] = card
+        .flagged_by
+        .each_ref()
+        .map(|ports| ports.iter().map(u16::to_string).collect::<Vec<_>>().join(" "));
+    let ring = Area::at(0.0, 0.0, card.area.width(), card.area.height()).grown(3.5);
+    html! {
+        <g class={classes!("node", card.classes())} transform={card.transform()} role="button"
+            tabindex={if *is_tab_stop { "0" } else { "-1" }} aria-haspopup="menu"
+            aria-label={card.description.clone()} data-port={port.to_string()}
+            data-ref={port.to_string()} data-truth={truth_class(card.truth)}
+            data-role={role_class(card.role)} data-pfail={pfail} data-fail={fail}
+            {onclick} {onkeydown}>
+            { rect("ring", ring, metrics.padding + 3.0) }
+            { card.body(*metrics) }
+        </g>
+    }
+}
+
+fn role_class(role: RoleOnStage) -> &'static str {
+    match role {
+        RoleOnStage::Master => "master",
+        RoleOnStage::Replica { .. } => "replica",
+        RoleOnStage::Sentinel => "sentinel",
+    }
+}
+
+fn truth_class(truth: Option<Truth>) -> &'static str {
+    match truth {
+        Some(Truth::Running) => "running",
+        Some(Truth::Paused) => "paused",
+        Some(Truth::Gone) => "gone",
+        None => "unknown",
+    }
+}
+
+pub fn said_role(role: RoleOnStage) -> String {
+    match role {
+        RoleOnStage::Master => "a master".to_owned(),
+        RoleOnStage::Replica { of: Some(of) } => format!("a replica of {of}"),
+        RoleOnStage::Replica { of: None } => "a replica".to_owned(),
+        RoleOnStage::Sentinel => "a Sentinel".to_owned(),
+    }
+}

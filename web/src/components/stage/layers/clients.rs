@@ -1,0 +1,183 @@
+//! The clients layer: a card for each client, and what a node demands of its clients.
+
+use hashslot_core::view::scene::{ClientCard, ClientRole, NodeScene};
+use hashslot_core::words::SLOT_COUNT;
+use yew::prelude::*;
+
+use super::super::labels::{rect, text};
+use super::super::layout::{Layout, Metrics, side_by_side};
+use super::super::plane::{Area, Place, px};
+use super::super::rows::{self, Kind, Row, Tone};
+use super::super::text::Font;
+use super::{Sources, counted, duration};
+
+/// A client card is never narrower than this; the clients that were used longest ago give way.
+const WIDTH_MIN: [f64; 2] = [104.0, 200.0];
+/// A map with more runs than this is drawn without the rest.
+const RUNS_MAX: usize = 48;
+
+pub(super) fn access(scene: &NodeScene) -> Vec<Row> {
+    let access = &scene.access;
+    let password =
+        access.has_password.then(|| Row::tag(9, Tone::Own, "password required").or("password"));
+    let users = (!access.users.is_empty()).then(|| Row::pair(9, "users", access.users.join(", ")));
+    let limit =
+        access.clients_max.map(|max| Row::pair(9, "maxclients", max.to_string()).toned(Tone::Warn));
+    let address = access
+        .announces
+        .as_ref()
+        .map(|it| Row::pair(3, "announces", it).or("as").toned(Tone::Warn));
+    [password, users, limit, address].into_iter().flatten().collect()
+}
+
+/// A client as it is drawn.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Client {
+    /// As messages name it.
+    pub id: String,
+    pub area: Area,
+    title: String,
+    note: [String; 2],
+    rows: Vec<Row>,
+    description: String,
+}
+
+/// The cards of the clients. `outside` is the number of connections of a served cluster.
+pub fn cards(sources: &Sources, layout: &Layout, outside: Option<u32>) -> Vec<Client> {
+    let (prompt, real) = (
+        ClientCard { name: "client".to_owned(), ..ClientCard::default() },
+        ClientCard { role: ClientRole::Outside, ..ClientCard::default() },
+    );
+    let mut shown: Vec<&ClientCard> = sources.scene.clients.iter().collect();
+    if shown.is_empty() {
+        shown.push(if outside.is_some() { &real } else { &prompt });
+    }
+    let room = (layout.clients.width() / WIDTH_MIN[usize::from(!layout.is_narrow())]).max(1.0);
+    while shown.len() > room as usize {
+        // A client that was just created has not called yet.
+        let age = |index: &usize| {
+            (*index + 1 == shown.len() && shown[*index].last_call == 0, shown[*index].last_call)
+        };
+        let oldest = (0..shown.len()).min_by_key(age).unwrap_or_default();
+        shown.remove(oldest);
+    }
+    let card = |(client, area): (&&ClientCard, Area)| {
+        let all = rows_of(client, layout);
+        let rows = rows::most_important(&all, layout.metrics.rows(area.height()));
+        let (title, note) = heading(sources, client, outside, rows.is_empty().then(|| &all[..]));
+        let lead = format!("{title}, {}.", note[0]);
+        Client {
+            id: client.name.clone(),
+            area: Area { bottom: area.top + layout.metrics.height(rows.len()), ..area },
+            description: all.iter().fold(lead, |text, row| format!("{text} {}", row.spoken())),
+            title,
+            note,
+            rows,
+        }
+    };
+    shown.iter().zip(side_by_side(layout.clients, shown.len())).map(card).collect()
+}
+
+/// The title and the note. A card without room for `hidden` rows says the first one in its note.
+fn heading(
+    sources: &Sources,
+    client: &ClientCard,
+    outside: Option<u32>,
+    hidden: Option<&[Row]>,
+) -> (String, [String; 2]) {
+    let title = sources.name_of(&client.name).unwrap_or_else(|| client.name.clone());
+    let first = hidden.and_then(|rows| rows.iter().min_by_key(|row| row.rank));
+    let note = match (client.role, client.node, first) {
+        (ClientRole::Outside, ..) => {
+            let count = outside.unwrap_or_default();
+            return (
+                "your clients".to_owned(),
+                [counted(count.into(), "connection"), count.to_string()],
+            );
+        }
+        (.., Some(row)) => [&row.left, &row.short].map(|it| format!("{it} {}", row.right)),
+        (_, Some(node), _) if client.map.is_empty() => {
+            [format!("connected to {node}"), format!("at {node}")]
+        }
+        (_, Some(_), _) => ["knows the cluster", "cluster-aware"].map(str::to_owned),
+        _ => Default::default(),
+    };
+    (title, note)
+}
+
+fn rows_of(client: &ClientCard, layout: &Layout) -> Vec<Row> {
+    let mut rows = Vec::new();
+    if let ClientRole::Workload { acknowledged, lost } = client.role {
+        rows.push(Row::pair(2, "writes confirmed", acknowledged.to_string()).or("writes"));
+        rows.extend(
+            (lost > 0).then(|| Row::tag(1, Tone::Bad, format!("{} lost", counted(lost, "write")))),
+        );
+    }
+    if let Some((command, waited)) = &client.waits_for {
+        rows.push(
+            Row::pair(0, format!("waits for {command}"), duration(*waited))
+                .or("waits")
+                .toned(Tone::Warn),
+        );
+    }
+    if !client.map.is_empty() {
+        let part = |slot: u16| f64::from(slot) / f64::from(SLOT_COUNT);
+        let runs = client.map.iter().take(RUNS_MAX).map(|arc| {
+            let hue = arc.owner.and_then(|owner| layout.hue(owner));
+            (part(arc.slots.first.number()), part(arc.slots.last.number() + 1), hue)
+        });
+        let (name, tone) =
+            if client.is_map_stale { ("old map", Tone::Warn) } else { ("its map", Tone::Plain) };
+        rows.push(Row::new(Kind::Map(runs.collect()), 3, name, "").toned(tone));
+    }
+    if let Some(queue) = &client.queue {
+        let count = format!("MULTI: {} queued", queue.len());
+        rows.push(Row::tag(1, Tone::Own, count).or(format!("MULTI: {}", queue.len())));
+        rows.extend(queue.last().map(|_| Row::new(Kind::Key(""), 2, queue.join("; "), "")));
+    }
+    if let Some(lock) = &client.lock {
+        rows.push(match lock.is_valid {
+            true => Row::tag(1, Tone::Good, format!("holds {}", lock.key)).or("has the lock"),
+            false => Row::tag(1, Tone::Bad, "thinks it still has the lock").or("lock is gone"),
+        });
+    }
+    let listed = |rank, name: &str, all: &[String]| {
+        (!all.is_empty()).then(|| Row::pair(rank, name, all.join(", ")))
+    };
+    rows.extend(listed(3, "watches", &client.watched));
+    rows.extend(listed(3, "listens to", &client.subscriptions).map(|row| row.or("hears")));
+    rows.extend(listed(3, "user", client.user.as_slice()));
+    rows.extend(client.is_tracking.then(|| Row::pair(5, "tracking", "on").toned(Tone::Good)));
+    for (copy, rank) in client.copies.iter().zip([4, 6]) {
+        let (class, tone, value) = match (copy.is_invalidated, copy.is_stale) {
+            (true, _) => ("absent", Tone::Good, "invalidated".to_owned()),
+            (false, true) => ("stale", Tone::Warn, format!("{} old", copy.value)),
+            (false, false) => ("", Tone::Plain, copy.value.clone()),
+        };
+        rows.push(Row::new(Kind::Key(class), rank, copy.key.clone(), value).toned(tone));
+    }
+    rows
+}
+
+impl Client {
+    pub fn draw(&self, metrics: Metrics) -> Html {
+        let (size, y, width) = (metrics.font, metrics.header / 2.0, self.area.width());
+        let title = Font::Bold.fit(&self.title, size + 2.0, width - 2.0 * metrics.padding);
+        let x = metrics.padding + Font::Bold.width(&title, size + 2.0) + size / 2.0;
+        let note = Font::Sans.choose(
+            &[&self.note[0], &self.note[1], ""],
+            size,
+            width - metrics.padding - x,
+        );
+        let transform = format!("translate({} {})", px(self.area.left), px(self.area.top));
+        html! {
+            <g class="client" key={self.id.clone()} {transform} role="img"
+                aria-label={self.description.clone()} data-client={self.id.clone()}>
+                { rect("frame", Area::at(0.0, 0.0, width, self.area.height()), metrics.padding) }
+                { text(&title, Font::Bold, size + 2.0, Place::new(metrics.padding, y), "") }
+                { text(&note, Font::Sans, size, Place::new(x, y), "note") }
+                { rows::draw(&self.rows, width, metrics) }
+            </g>
+        }
+    }
+}

@@ -1,0 +1,31 @@
+//! The disk layer: what a restart would find.
+
+use hashslot_core::view::scene::{File, NodeScene};
+use hashslot_core::view::{NodeOnStage, RoleOnStage, Truth};
+
+use super::super::rows::{Row, Tone};
+use super::{Sources, counted};
+
+pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
+    let disk = &scene.disk;
+    let is_stranger = disk.known_nodes == Some(1) && sources.stage.nodes.len() > 1;
+    let has_data = scene.keys.count > 0 && node.role == RoleOnStage::Master;
+    if !(has_data || is_stranger || disk.append_only.is_none() || node.truth == Truth::Gone) {
+        return Vec::new();
+    }
+    let contents = |file: &File| match (&file.sample, file.keys) {
+        (Some((key, value)), 1) if !sources.is_narrow => format!("{key} {value}"),
+        (_, 0) => "empty".to_owned(),
+        (_, keys) => counted(keys, "key"),
+    };
+    let log = match &disk.append_only {
+        Some(file) => Row::pair(12, "disk: log (AOF)", contents(file)),
+        None => Row::pair(11, "disk: log (AOF)", "off").toned(Tone::Warn),
+    };
+    let snapshot = Row::pair(11, "disk: snapshot", contents(&disk.snapshot)).or("RDB");
+    let conf = disk.known_nodes.map(|nodes| match is_stranger {
+        true => Row::pair(8, "disk: nodes.conf", "new, empty").toned(Tone::Warn),
+        false => Row::pair(24, "disk: nodes.conf", counted(nodes, "node")),
+    });
+    [snapshot, log.or("AOF")].into_iter().chain(conf.map(|row| row.or("conf"))).collect()
+}

@@ -1,0 +1,68 @@
+//! The keys layer: chips with a value and a time to live, and open slots.
+
+use hashslot_core::view::scene::{KeyChip, KeyState, NodeScene};
+use hashslot_core::view::{NodeOnStage, RoleOnStage, Truth};
+
+use super::super::rows::{Kind, Row, Tone};
+use super::{Sources, counted, duration};
+
+pub fn open_slots(scene: &NodeScene) -> impl Iterator<Item = Row> + '_ {
+    scene.keys.open.iter().map(|open| {
+        let (state, way) =
+            if open.is_importing { ("IMPORTING", "from") } else { ("MIGRATING", "to") };
+        let peer = open.peer.map_or(String::new(), |peer| format!(" {way} {peer}"));
+        Row::tag(2, Tone::Warn, format!("slot {} {state}{peer}", open.slot)).or(state)
+    })
+}
+
+pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
+    // A stopped process has no memory. What it finds at its next start is on the disk layer.
+    if node.truth == Truth::Gone {
+        return Vec::new();
+    }
+    let cover =
+        sources.cover.filter(|cover| cover.port == node.port && node.role != RoleOnStage::Sentinel);
+    let covered = |name: &str| Row::new(Kind::Key("covered"), 3, name, "?").toned(Tone::Own);
+    if cover.is_some_and(|cover| cover.keys.is_empty()) {
+        return vec![covered("keys")];
+    }
+    let hidden = cover.map_or(&[][..], |cover| &cover.keys);
+    let mut chips: Vec<(usize, &KeyChip)> =
+        scene.keys.chips.iter().filter(|chip| !hidden.contains(&chip.name)).enumerate().collect();
+    chips.sort_by_key(|(_, chip)| chip.order);
+    let mut rows: Vec<Row> = hidden.iter().map(|name| covered(name)).collect();
+    rows.extend(chips.iter().map(|&(place, it)| chip(sources, it, place as u8)));
+    let is_stored = |chip: &&KeyChip| matches!(chip.state, KeyState::Present | KeyState::Stale);
+    let count = scene.keys.count;
+    if cover.is_none()
+        && (count > 3 || count > scene.keys.chips.iter().filter(is_stored).count() as u64)
+    {
+        rows.push(
+            Row::pair(14, format!("{} in all", counted(count, "key")), "")
+                .or(counted(count, "key")),
+        );
+    }
+    rows
+}
+
+/// `place` is 0 for the most relevant key.
+fn chip(sources: &Sources, chip: &KeyChip, place: u8) -> Row {
+    let is_used = sources.scene.focus.iter().any(|key| key.name == chip.name);
+    let ttl = chip.ttl.map_or(String::new(), |ttl| format!(" {} left", duration(ttl)));
+    let (class, tone, value) = match chip.state {
+        KeyState::Present if is_used => ("used", Tone::Plain, format!("{}{ttl}", chip.value)),
+        KeyState::Present => ("", Tone::Plain, format!("{}{ttl}", chip.value)),
+        KeyState::Stale => ("stale", Tone::Warn, format!("{} old", chip.value)),
+        KeyState::Moved => ("absent", Tone::Own, "moved".to_owned()),
+        KeyState::Deleted => ("absent", Tone::Own, "deleted".to_owned()),
+        KeyState::Expired => ("absent", Tone::Warn, "expired".to_owned()),
+        KeyState::Evicted => ("absent", Tone::Warn, "evicted".to_owned()),
+        KeyState::Lost => ("absent lost", Tone::Bad, format!("{} lost", chip.value)),
+    };
+    let rank = match chip.state {
+        KeyState::Lost | KeyState::Evicted => 5,
+        _ if is_used => 4,
+        _ => 10 + 2 * place,
+    };
+    Row::new(Kind::Key(class), rank, chip.name.clone(), value).toned(tone)
+}

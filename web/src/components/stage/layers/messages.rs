@@ -1,0 +1,33 @@
+//! The rows of the messages layer: whom a node knows, while not all nodes know each other. The
+//! arrows are in `stage::messages`.
+
+use hashslot_core::view::scene::NodeScene;
+use hashslot_core::view::{NodeOnStage, Truth};
+
+use super::super::rows::{Row, Tone};
+use super::{Sources, duration};
+
+pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
+    let all = &sources.stage.nodes;
+    let is_complete = |it: &NodeScene| it.opinions.knows.len() + 1 >= all.len();
+    if sources.stage.ring.is_empty() || node.truth == Truth::Gone || is_complete(scene) {
+        return Vec::new();
+    }
+    let knows = &scene.opinions.knows;
+    let listed = |ports: &[u16]| ports.iter().map(u16::to_string).collect::<Vec<_>>().join(" ");
+    let ports = all.iter().map(|it| it.port);
+    let unknown: Vec<u16> = ports.filter(|it| *it != node.port && !knows.contains(it)).collect();
+    let row = match (&scene.opinions.bans[..], knows.len()) {
+        ([.., (port, left)], _) if unknown.contains(port) => {
+            Row::pair(6, format!("forgot {port}, ignores it for"), duration(*left))
+                .or(format!("forgot {port}"))
+                .toned(Tone::Warn)
+        }
+        (_, 0) => Row::tag(6, Tone::Warn, "knows no other node").or("alone"),
+        (_, count) if count <= unknown.len() => {
+            Row::pair(15, "knows only", listed(knows)).or("knows")
+        }
+        _ => Row::pair(15, "does not know", listed(&unknown)).or("unknown:"),
+    };
+    vec![row]
+}

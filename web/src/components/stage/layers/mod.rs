@@ -1,0 +1,109 @@
+//! The layers: each turns its view of the core into the rows of a card.
+//!
+//! A layer is quiet about what is normal. Ranks decide which rows stay on a full card: 0 to 9 for
+//! what is happening now, 10 to 19 for the keys and gauges of the lesson, 20 and above for the rest.
+
+mod channels;
+pub mod clients;
+mod disk;
+mod keys;
+mod memory;
+mod messages;
+mod opinions;
+mod replication;
+
+use hashslot_core::lesson::{Sight, Staging};
+use hashslot_core::view::scene::Scene;
+use hashslot_core::view::{NodeOnStage, Stage, Truth};
+use hashslot_core::words::{Layer, Layers, Span};
+
+use super::cover::Cover;
+use super::rows::Row;
+pub use opinions::flag_name;
+pub use replication::link_state;
+
+/// What the layers read.
+pub struct Sources<'a> {
+    pub stage: &'a Stage,
+    pub scene: &'a Scene,
+    pub layers: Layers,
+    pub staging: &'a Staging,
+    pub cover: Option<&'a Cover>,
+    /// Where the lesson points.
+    pub sights: &'a [Sight],
+    /// Whether replication links have no room for a label.
+    pub is_narrow: bool,
+}
+
+impl Sources<'_> {
+    /// The rows of a node, from all layers that are on.
+    pub fn rows_of(&self, node: &NodeOnStage) -> Vec<Row> {
+        let mut rows = opinions::state(self, node);
+        let Some(scene) = self.scene.node(node.port) else {
+            if self.layers.has(Layer::Keys) && self.truth_of(node).is_some() {
+                rows.push(Row::pair(20, counted(node.keys, "key"), ""));
+            }
+            return rows;
+        };
+        rows.extend(keys::open_slots(scene));
+        rows.extend(replication::state(self, node, scene));
+        const ORDER: [Layer; 8] = {
+            use Layer::*;
+            [Opinions, Messages, Clients, Memory, Keys, Channels, Replication, Disk]
+        };
+        for layer in ORDER.into_iter().filter(|&layer| self.layers.has(layer)) {
+            rows.extend(match layer {
+                Layer::Keys => keys::rows(self, node, scene),
+                Layer::Clients => clients::access(scene),
+                Layer::Messages => messages::rows(self, node, scene),
+                Layer::Opinions => opinions::rows(self, node, scene),
+                Layer::Replication => replication::rows(node, scene),
+                Layer::Disk => disk::rows(self, node, scene),
+                Layer::Memory => memory::rows(self, node, scene),
+                Layer::Channels => channels::rows(node, scene),
+            });
+        }
+        rows
+    }
+
+    /// `None` if the stage shows the beliefs of another node.
+    pub fn truth_of(&self, node: &NodeOnStage) -> Option<Truth> {
+        self.stage.seen_by.is_none_or(|viewer| viewer == node.port).then_some(node.truth)
+    }
+
+    pub fn node(&self, port: u16) -> Option<&NodeOnStage> {
+        self.stage.nodes.iter().find(|node| node.port == port)
+    }
+
+    pub fn name_of(&self, actor: &str) -> Option<String> {
+        self.staging.name_of(actor).map(str::to_owned)
+    }
+
+    pub fn is_marked(&self, port: u16) -> bool {
+        let mut ports = self.sights.iter().flat_map(Sight::ports);
+        self.stage.seen_by == Some(port) || ports.any(|it| it.number() == port)
+    }
+}
+
+fn counted(count: u64, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}
+
+/// `0.4 s`, `12 s`, `5 min`: coarse enough that a card seldom changes.
+pub fn duration(span: Span) -> String {
+    match span.millis() {
+        millis @ ..9_950 if millis.div_ceil(100) % 10 != 0 => {
+            format!("{}.{} s", millis.div_ceil(100) / 10, millis.div_ceil(100) % 10)
+        }
+        millis @ ..600_000 => format!("{} s", (millis + 500) / 1_000),
+        millis => format!("{} min", millis / 60_000),
+    }
+}
+
+fn bytes(count: u64) -> String {
+    match count {
+        ..1_024 => format!("{count} B"),
+        1_024..1_048_576 => format!("{} KB", count >> 10),
+        _ => format!("{} MB", (count + (1 << 19)) >> 20),
+    }
+}

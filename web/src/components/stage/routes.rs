@@ -1,0 +1,82 @@
+//! The paths of messages and links between cards. They keep to the lanes and gutters.
+
+use super::layout::{Layout, Spot};
+use super::plane::{Area, Place, Route};
+
+/// The distance between an arrowhead and the card that it points at.
+const CLEARANCE: f64 = 2.0;
+
+/// From a client to a node. Requests use the left side of both cards, and replies the right.
+pub fn to_node(layout: &Layout, client: Area, node: Spot, is_reply: bool) -> Route {
+    let side = if is_reply { 1.0 } else { -1.0 };
+    let lean =
+        (1.2 * (node.area.x_at(0.5) - client.x_at(0.5)) / layout.size.width).clamp(-0.38, 0.38);
+    let apart = if lean.abs() < 0.1 { 0.2 } else { 0.07 };
+    let start = Place::new(client.x_at(0.5 + lean + apart * side), client.bottom + CLEARANCE);
+    let route = Route::from(start);
+    if node.row == 0 {
+        let x = node.area.x_at(0.5 + 0.39 * side);
+        let above_bar = Place::new(x, layout.bar.top + 4.0);
+        return route.descend(above_bar).descend(Place::new(x, node.area.top - CLEARANCE));
+    }
+    let (gutter, edge) = beside(layout, node.area, side);
+    let route = route.descend(Place::new(gutter, layout.bar.top + 4.0));
+    route.turn(Place::new(edge, node.area.top + layout.metrics.header / 2.0))
+}
+
+/// The x coordinates of the gutter on one side of a card, and of that edge.
+fn beside(layout: &Layout, area: Area, side: f64) -> (f64, f64) {
+    let edge = if side < 0.0 { area.left } else { area.right };
+    (edge + side * (layout.gutter / 2.0).clamp(6.0, 22.0), edge + side * CLEARANCE)
+}
+
+/// Between two nodes.
+pub fn between(layout: &Layout, from: Spot, to: Spot) -> Route {
+    let (a, b) = (from.area, to.area);
+    let toward = if (a.left - b.left).abs() < 1.0 { 0.0 } else { (b.left - a.left).signum() };
+    if a.top > b.top + 1.0 {
+        return down(layout, to, from, -toward, 1.0).reversed();
+    }
+    if a.top < b.top - 1.0 {
+        return down(layout, from, to, toward, -1.0);
+    }
+    let start = Place::new(a.x_at(0.5 + 0.22 * toward), a.top - CLEARANCE);
+    let end = Place::new(b.x_at(0.5 - 0.22 * toward), b.top - CLEARANCE);
+    let rise = (start.distance(end) / 6.0).clamp(14.0, 34.0);
+    Route::from(start).curve(start.plus(0.0, -rise), end.plus(0.0, -rise), end)
+}
+
+/// From an upper card to a lower one. Within a column, `side` keeps the two directions apart.
+fn down(layout: &Layout, upper: Spot, lower: Spot, toward: f64, side: f64) -> Route {
+    if toward == 0.0 && lower.row > upper.row + 1 {
+        return around(layout, upper, lower, 1.0);
+    }
+    let (out, into) = match toward {
+        0.0 => (-0.3 + 0.08 * side, -0.3 + 0.08 * side),
+        _ => (0.36 * toward, -0.36 * toward),
+    };
+    let start = Place::new(upper.area.x_at(0.5 + out), upper.area.bottom + CLEARANCE);
+    Route::from(start).descend(Place::new(lower.area.x_at(0.5 + into), lower.area.top - CLEARANCE))
+}
+
+/// Through the gutter, past the cards between two of one column.
+fn around(layout: &Layout, upper: Spot, lower: Spot, side: f64) -> Route {
+    let (gutter, edge) = beside(layout, upper.area, side);
+    let [top, bottom] = [upper, lower].map(|it| it.area.top + layout.metrics.header / 2.0);
+    let (corner, middle) =
+        (Place::new(gutter, top), Place::new(gutter, f64::midpoint(top, bottom)));
+    Route::from(Place::new(edge, top)).curve(corner, corner, middle).turn(Place::new(edge, bottom))
+}
+
+/// The replication link from a master to a replica.
+pub fn replication(layout: &Layout, master: Spot, replica: Spot) -> Route {
+    if master.area.left != replica.area.left || master.row > replica.row {
+        return between(layout, master, replica);
+    }
+    if replica.row > master.row + 1 {
+        return around(layout, master, replica, -1.0);
+    }
+    let x = master.area.x_at(0.5);
+    Route::from(Place::new(x, master.area.bottom))
+        .descend(Place::new(x, replica.area.top - CLEARANCE))
+}

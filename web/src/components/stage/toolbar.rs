@@ -1,0 +1,93 @@
+//! The controls in the corner of the stage: the layers that are on, and a panel with all layers,
+//! the point of view, and the tool that splits the network.
+
+use std::rc::Rc;
+
+use hashslot_core::view::Traffic;
+use hashslot_core::words::{Layer, Layers};
+use yew::prelude::*;
+
+use crate::asker::use_asker;
+use crate::components::chosen;
+use crate::components::header::close_menu;
+use crate::lab::Ask;
+use crate::model::Action;
+
+/// Further layers are only listed in the panel.
+const CHIPS_MAX: usize = 3;
+
+const TRAFFICS: [(&str, Traffic); 3] =
+    [("none", Traffic::Quiet), ("important", Traffic::News), ("all", Traffic::All)];
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub layers: Layers,
+    /// The layers with which the lesson starts.
+    pub initial: Layers,
+    pub seen_by: Option<u16>,
+    pub traffic: Traffic,
+    pub ports: Rc<Vec<u16>>,
+    pub on_split: Callback<()>,
+}
+
+#[component]
+pub fn Toolbar(props: &Props) -> Html {
+    let asker = use_asker();
+    let toggle = |layer: Layer| {
+        let (asker, layers) = (asker.clone(), props.layers.toggled(layer));
+        let name = layer.name();
+        html! {
+            <button type="button" class="layer" data-layer={name} aria-pressed={props.layers.has(layer).to_string()}
+                onclick={move |_| asker.tell(Action::ShowLayers(layers))}>
+                { name[..1].to_ascii_uppercase() + &name[1..] }
+            </button>
+        }
+    };
+    let on_see = {
+        let asker = asker.clone();
+        move |event: Event| {
+            asker.play(Ask::See { by: chosen(&event).and_then(|it| it.parse().ok()) })
+        }
+    };
+    let on_traffic = {
+        let asker = asker.clone();
+        move |event: Event| {
+            let found = TRAFFICS.iter().find(|(name, _)| chosen(&event).as_deref() == Some(*name));
+            found.into_iter().for_each(|&(_, traffic)| asker.play(Ask::ShowTraffic { traffic }));
+        }
+    };
+    let on_split = props.on_split.reform(|_: MouseEvent| _ = close_menu());
+    let view = |port: &u16| {
+        let selected = props.seen_by == Some(*port);
+        html! { <option value={port.to_string()} {selected}>{ format!("as {port} sees it") }</option> }
+    };
+    let traffic = |&(name, traffic): &(&'static str, Traffic)| {
+        html! { <option value={name} selected={props.traffic == traffic}>{ name }</option> }
+    };
+    html! {
+        <div class="layers" role="group" aria-label="What the stage shows">
+            <span class="wide" aria-hidden="true">{ "Show" }</span>
+            <span class="wide chips">{ for props.initial.iter().take(CHIPS_MAX).map(toggle) }</span>
+            <details class="menu" id="view">
+                <summary aria-label="More layers and views" title="More layers and views">{ "+" }</summary>
+                <div class="panel">
+                    <p class="chips">{ for Layer::ALL.map(toggle) }</p>
+                    <label>
+                        { "View" }
+                        <select id="seen-by" onchange={on_see}>
+                            <option value="" selected={props.seen_by.is_none()}>{ "reality" }</option>
+                            { for props.ports.iter().map(view) }
+                        </select>
+                    </label>
+                    <label>
+                        { "Moving messages" }
+                        <select id="traffic" onchange={on_traffic}>{ for TRAFFICS.iter().map(traffic) }</select>
+                    </label>
+                    <button type="button" id="cut" title="Split network (X)" onclick={on_split}>
+                        { "Split network" }
+                    </button>
+                </div>
+            </details>
+        </div>
+    }
+}

@@ -1,0 +1,86 @@
+//! Keeps the lesson's text in step with the stage.
+//!
+//! The lab runs a block at once, and the stage then plays it event by event. Meanwhile the lesson
+//! column is *held* at that block, and shows only the output that the stage has reached.
+
+use std::sync::Arc;
+
+use hashslot_core::lesson::Block;
+
+use crate::lab::{Exchanged, Lesson, LessonState, Pause, Shown};
+
+/// The lesson waits for the stage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Hold {
+    block: usize,
+    /// How many steps are revealed. Rewinding hides none of them again.
+    steps: usize,
+}
+
+/// The part of a lesson that the column shows.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Revealed {
+    pub state: Arc<LessonState>,
+    /// Whether the stage has still to show what the current block did.
+    pub is_held: bool,
+}
+
+impl Hold {
+    /// The hold that a change from `before` to `after` needs: one if steps were run or a prediction
+    /// was answered.
+    pub fn begin(before: &LessonState, after: &LessonState) -> Option<Hold> {
+        let is_ahead = after.done.len() > before.done.len();
+        let steps = before.done.len() - hidden_steps(before);
+        is_ahead.then_some(Hold { block: before.block, steps })
+    }
+
+    /// The hold after the stage has moved; `None` once it has caught up, or left the lesson's run.
+    pub fn follow(self, shown: &Shown) -> Option<Hold> {
+        let done = &shown.lesson.done;
+        let is_shown = |it: &&Exchanged| {
+            shown.elapsed >= it.elapsed && shown.until >= it.printed_until.max(it.position + 1)
+        };
+        let steps = self.steps + done.iter().skip(self.steps).take_while(is_shown).count();
+        let is_over = shown.is_caught_up || shown.branch().is_some();
+        (!is_over).then_some(Hold { block: self.block, steps })
+    }
+}
+
+/// How many of the last steps lie beyond the horizon of an open prediction.
+fn hidden_steps(state: &LessonState) -> usize {
+    let is_hidden = |it: &&Exchanged| state.horizon.is_some_and(|horizon| it.position >= horizon);
+    state.done.iter().rev().take_while(is_hidden).count()
+}
+
+impl Revealed {
+    pub fn of(state: &Arc<LessonState>, hold: Option<Hold>) -> Revealed {
+        let steps = state.done.len() - hidden_steps(state);
+        if hold.is_none() && steps == state.done.len() {
+            return Revealed { state: state.clone(), is_held: false };
+        }
+        let mut state = LessonState::clone(state);
+        state.done.truncate(hold.map_or(steps, |hold| hold.steps.min(steps)));
+        if let Some(hold) = hold {
+            (state.block, state.pause) = (hold.block, Pause::Waiting);
+            state.verdicts.retain(|&block, _| block < hold.block);
+        }
+        Revealed { state: state.into(), is_held: hold.is_some() }
+    }
+}
+
+/// Whether the stage shows the end of a set-up, whose messages are not part of the story.
+pub fn is_after_setup(lesson: &Lesson, shown: &Shown) -> bool {
+    let last = shown
+        .lesson
+        .done
+        .last()
+        .filter(|last| last.elapsed == shown.elapsed && shown.branch().is_none());
+    last.is_some_and(|last| {
+        let is_in = |block: &&Block| block.line() < last.line;
+        lesson.blocks.iter().rfind(is_in).is_some_and(is_setup)
+    })
+}
+
+pub fn is_setup(block: &Block) -> bool {
+    matches!(block, Block::Lab(lab) if lab.is_setup())
+}
