@@ -8,7 +8,7 @@ PARTS ?=
 # For `make clients`: further clients, such as CLIENTS='"Jedis 6=java -cp jedis.jar:. Steady"'.
 CLIENTS ?=
 
-.PHONY: help run build install test conformance site package bench clients soak fuzz fmt lint
+.PHONY: help run build install test conformance site pictures package bench clients soak fuzz fmt lint
 
 help: ## List these targets
 	@grep -E '^[a-z]+:.*##' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 13
@@ -31,6 +31,12 @@ conformance: ## Check against real clusters in real time, and try the packages; 
 site: ## Write the lab as static files to target/site
 	.ci/setup build
 	cargo xtask site
+
+pictures: build ## Retake the pictures of the README, the docs and the course page
+	.ci/setup test
+	npm install --silent --no-fund --no-audit --ignore-scripts --save-exact \
+	    --prefix .tools/pictures playwright-core@1.66.1 sharp@0.35.6
+	node .ci/pictures/main.mjs
 
 package: ## Write the packages to target/packages, and try each
 	.ci/docker .ci/package
