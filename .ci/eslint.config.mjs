@@ -12,7 +12,7 @@ const strict = {
 
 export default [
   {
-    files: ["web/static/{boot,intro,page,lessons,study}.js", "cli/src/course/scorm.js"],
+    files: ["web/static/{boot,intro,page,lessons,study}.js", "cli/src/course/scorm.js", "tests/src/browser/*.js"],
     languageOptions: { globals: globals.browser },
     rules: strict,
   },
@@ -22,7 +22,7 @@ export default [
     rules: strict,
   },
   {
-    files: ["tests/**/*.mjs"],
+    files: ["tests/**/*.mjs", ".ci/pictures/*.mjs"],
     languageOptions: { globals: globals.node },
     rules: strict,
   },

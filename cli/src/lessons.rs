@@ -35,7 +35,9 @@ fn from_shelf(shelved: &Shelf) -> Found {
 
 /// The lesson of an id, of a number in the course, or in a file.
 pub fn find(name: &OsStr) -> Result<Found, Failure> {
-    if let Some(shelved) = name.to_str().and_then(Shelf::find) {
+    // An edited copy of a built-in lesson has the same file name.
+    let is_own = looks_like_path(Path::new(name)) && Path::new(name).is_file();
+    if let Some(shelved) = name.to_str().and_then(Shelf::find).filter(|_| !is_own) {
         return Ok(from_shelf(shelved));
     }
     let path = Path::new(name);

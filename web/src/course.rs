@@ -28,7 +28,8 @@ struct Offered {
     course: Vec<Entry>,
 }
 
-/// The lessons in the order of the course: those that `worlds.json` lists, or else the built-in ones.
+/// The lessons in the order of the course: those that `worlds.json` lists, or else the built-in
+/// ones.
 #[hook]
 pub fn use_course(built_in: &Rc<Vec<Shelved>>) -> Rc<Vec<Entry>> {
     let own = use_state_eq(Rc::<Vec<Entry>>::default);

@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use crate::carrier::Fate;
 use crate::lab::{Answer, Lesson, Pause, Reason, Redirected, RunnerAsk, Shelved, Shown};
-use crate::reveal::{Hold, Revealed, is_after_setup};
+use crate::reveal::{Hold, Revealed, hide_setup};
 use crate::watching::present;
 
 /// Everything that the page draws from.
@@ -28,7 +28,8 @@ pub struct Model {
     /// Where real clients were sent last, oldest first.
     pub redirects: Rc<Vec<Redirected>>,
     pub motion: Motion,
-    /// Whether the playback follows something that the learner has just done. It then makes no stops.
+    /// Whether the playback follows something that the learner has just done. It then makes no
+    /// stops.
     pub is_following: bool,
     pub hold: Option<Hold>,
     /// The layers that the learner chose for this lesson.
@@ -139,9 +140,6 @@ pub enum Pace {
 
 /// Said after a minute in which only heartbeats went.
 const NOTHING_HAPPENS: &str = "Nothing will happen by itself. Stop a node?";
-
-/// Said in place of the last event of a set-up.
-const READY: &str = "Everything is set up.";
 
 /// So many redirects are remembered.
 const REDIRECTS_MAX: usize = 8;
@@ -330,10 +328,8 @@ impl Model {
         if let Some(same) = before.filter(|before| **before == shown.lesson) {
             shown.lesson = same.clone();
         }
-        if self.lesson.as_ref().is_some_and(|lesson| is_after_setup(lesson, &shown)) {
-            shown.scene.messages.clear();
-            shown.scene.focus.clear();
-            shown.now.iter_mut().for_each(|told| told.text = READY.to_owned());
+        if let Some(lesson) = &self.lesson {
+            hide_setup(lesson, &mut shown);
         }
         self.hold = self.hold.and_then(|hold| hold.follow(&shown));
         let stops = match self.is_following {
@@ -443,7 +439,7 @@ mod tests {
         let source = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 1\n\
             misconception: M\ncluster: { masters: 3, node-timeout: 2s }\n---\n\n```lab\n\
             7002> SET foo 1\nOK\n$ kill 7001\n$ run 9s\n```\n\nText.\n\n```predict\n\
-            ask: Which state?\n7000> CLUSTER INFO\n( ) a\n( ) b\n```\n";
+            ask: Which state?\n7000> CLUSTER INFO\n( ) a\n    never: No.\n( ) b\n```\n";
         let open = Ask::OpenText { file: "t.md".to_owned(), source: source.to_owned() };
         let mut model = after(after(model, &mut lab, open), &mut lab, Ask::RunBlock { block: 0 });
         let mut seen = Vec::new();

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use hashslot_core::lesson::Block;
 
 use crate::lab::{Exchanged, Lesson, LessonState, Pause, Shown};
+use crate::places::has_progress;
 
 /// The lesson waits for the stage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,8 +69,23 @@ impl Revealed {
     }
 }
 
-/// Whether the stage shows the end of a set-up, whose messages are not part of the story.
-pub fn is_after_setup(lesson: &Lesson, shown: &Shown) -> bool {
+/// Removes the traces of a set-up that has just run: they are not part of the story.
+pub fn hide_setup(lesson: &Lesson, shown: &mut Shown) {
+    if !is_after_setup(lesson, shown) {
+        return;
+    }
+    shown.scene.messages.clear();
+    shown.scene.focus.clear();
+    if has_progress(lesson, &shown.lesson) {
+        shown.now.iter_mut().for_each(|told| told.text = "Everything is set up.".to_owned());
+    } else {
+        (shown.now, shown.since_fault) = (None, None);
+        shown.marks.clear();
+        shown.commands.clear();
+    }
+}
+
+fn is_after_setup(lesson: &Lesson, shown: &Shown) -> bool {
     let last = shown
         .lesson
         .done

@@ -19,8 +19,8 @@ const BUILD_MARKER: &str = "BUILD_OF_THE_SITE";
 const LESSONS_MARKER: &str = "LESSONS_OF_THE_SITE";
 /// The parts of `lab.css`, in cascade order.
 const STYLE_SHEETS: [&str; 14] = [
-    "tokens", "base", "layout", "lesson", "stage", "picture", "timeline", "says", "dock", "terminal", "sheet",
-    "course", "print", "study",
+    "tokens", "base", "layout", "lesson", "stage", "picture", "timeline", "says", "dock",
+    "terminal", "sheet", "course", "print", "study",
 ];
 
 /// Text files by name.

@@ -63,3 +63,15 @@ fn a_site_is_not_written_over_other_files() {
     assert!(said.contains("name a new folder") || said.contains("has no page"), "{said}");
     assert_eq!(std::fs::read_dir(&folder).expect("it is there").count(), 1);
 }
+
+#[test]
+fn a_file_goes_before_the_built_in_lesson_of_the_same_name() {
+    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("same name");
+    std::fs::create_dir_all(&folder).expect("the folder for tests is there");
+    std::fs::write(folder.join("03-redirects.md"), "no lesson").expect("it is there");
+    let mut command = Command::new(env!("CARGO_BIN_EXE_hashslot"));
+    command.current_dir(&folder);
+    let output = command.args(["test", "03-redirects.md"]).output().expect("it was built");
+    assert!(!output.status.success(), "{}", printed(&output));
+    assert!(hashslot(&["test", "03-redirects.md"]).status.success());
+}

@@ -23,7 +23,12 @@ pub struct Course {
     pub way: &'static str,
     /// When it happened first.
     pub at: Time,
+    /// How it is recognised, if it is no hazard of the world.
+    check: Option<Check>,
 }
+
+/// Whether something has gone wrong, given a world and its full trace.
+type Check = fn(&World, &Trace) -> bool;
 
 /// What people do from a moment on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,6 +43,8 @@ pub enum Then {
 #[derive(Clone)]
 pub struct Fork {
     world: World,
+    /// Empty unless the run has a check.
+    trace: Trace,
     /// How many deeds were done before.
     done: usize,
 }
@@ -55,11 +62,26 @@ impl Course {
         // A run is usually told up to what it is about; other troubles may have led to that.
         let (way, _) = hazards().next_back()?;
         let (_, at) = hazards().find(|(known, _)| *known == way)?;
-        let deeds = trace.from(0).filter_map(|event| match &event.kind {
-            EventKind::Step(step) if !step.only_waits() => Some((event.at, (**step).clone())),
-            _ => None,
-        });
-        Some(Course { deeds: deeds.collect(), begin, way, at })
+        Some(Course { deeds: deeds_of(trace), begin, way, at, check: None })
+    }
+
+    /// The same for a failure that only `check` recognises; nothing if it does not occur by `end`.
+    pub(crate) fn checked(
+        begin: World,
+        (trace, end): (&Trace, Time),
+        way: &'static str,
+        check: Check,
+    ) -> Option<Course> {
+        let deeds = deeds_of(trace);
+        let (mut world, mut replayed, mut done) = (begin.clone(), Trace::new(Level::Full), 0);
+        while world.now() < end {
+            let (until, read) = (world.now() + LOOK, replayed.len());
+            done = play(&mut world, &deeds, done, until, &mut replayed);
+            if replayed.from(read).any(may_matter) && check(&world, &replayed) {
+                return Some(Course { deeds, begin, way, at: world.now(), check: Some(check) });
+            }
+        }
+        None
     }
 
     /// When the first step was done: before that, nothing could go wrong.
@@ -70,17 +92,18 @@ impl Course {
     /// The run at these moments, the earliest first.
     pub fn forks(&self, moments: &[Time]) -> Vec<Fork> {
         let (mut world, mut done) = (self.begin.clone(), 0);
-        let mut trace = Trace::new(Level::Off);
+        let mut trace = Trace::new(if self.check.is_some() { Level::Full } else { Level::Off });
         let fork = |&moment: &Time| {
             done = play(&mut world, &self.deeds, done, moment, &mut trace);
-            Fork { world: world.clone(), done }
+            Fork { world: world.clone(), trace: trace.clone(), done }
         };
         moments.iter().map(fork).collect()
     }
 
     /// Whether the same happens with another fate from there on.
     pub fn happens(&self, fork: &Fork, then: Then, fate: u64) -> bool {
-        let (mut world, mut trace) = (fork.world.clone(), Trace::new(Level::Facts));
+        let mut world = fork.world.clone();
+        let mut trace = self.check.map_or_else(|| Trace::new(Level::Facts), |_| fork.trace.clone());
         world.change_fate(fate);
         // With other luck, the nodes notice a failure up to a node timeout later.
         let timeout = Span::from_millis(world.setup().config.node_timeout_ms);
@@ -102,12 +125,30 @@ impl Course {
         while world.now() < end {
             let until = end.min(world.now() + LOOK);
             done = play(&mut world, deeds, done, until, &mut trace);
-            if trace.from(std::mem::replace(&mut read, trace.len())).any(is_it) {
+            let mut news = trace.from(std::mem::replace(&mut read, trace.len()));
+            let has_happened = match self.check {
+                Some(check) => news.any(may_matter) && check(&world, &trace),
+                None => news.any(is_it),
+            };
+            if has_happened {
                 return true;
             }
         }
         false
     }
+}
+
+fn deeds_of(trace: &Trace) -> Vec<(Time, Step)> {
+    let deeds = trace.from(0).filter_map(|event| match &event.kind {
+        EventKind::Step(step) if !step.only_waits() => Some((event.at, (**step).clone())),
+        _ => None,
+    });
+    deeds.collect()
+}
+
+/// Whether an event can change the result of a check.
+fn may_matter(event: &Event) -> bool {
+    matches!(event.kind, EventKind::Fact(_) | EventKind::Client(_) | EventKind::Life(_))
 }
 
 /// Ends all troubles: of the network, and of the nodes.

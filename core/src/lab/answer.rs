@@ -140,7 +140,7 @@ pub struct Shown {
     pub live: Option<Live>,
     /// What the layers of the stage show.
     pub scene: Scene,
-    /// The last commands up to the present, as marks of the timeline.
+    /// Further marks of the timeline: the commands around the shown moment, and lost writes.
     pub commands: Vec<Mark>,
     /// The number of events up to the shown moment.
     pub until: usize,

@@ -18,6 +18,7 @@ use super::{transcript, trial};
 use crate::lesson::{
     Block, Exchange, Finding, Goal, Lesson, Mode, Observation, Runner, RunnerAsk, Stage, Target,
 };
+use crate::view;
 use crate::words::{Span, TextError, Time};
 use crate::world::session::{Bookmark, Session};
 use crate::world::step::{Line, Step};
@@ -420,7 +421,8 @@ impl Player {
     }
 
     /// Where the stage stops while the next prediction asks for a role or a state that it draws:
-    /// before the waits that end the preceding block, or else before the last step of that block.
+    /// before the waits that end the preceding block, or else before its last step if that is a
+    /// fault or changes a role.
     pub(super) fn horizon(&self) -> Option<Horizon> {
         let (blocks, is_live) = (&self.lesson().blocks, |block: &Block| !block.is_text());
         let next = self.block() + blocks.get(self.block()..)?.iter().position(is_live)?;
@@ -432,7 +434,10 @@ impl Player {
         let Block::Lab(lab) = blocks[..next].iter().rfind(|it| is_live(it))? else { return None };
         let is_wait =
             |it: &&Exchange| matches!(it.action, Line::Step(Step::Run(_) | Step::RunUntil { .. }));
-        let hidden = lab.exchanges.iter().rev().take_while(is_wait).count().max(1);
+        let waits = lab.exchanges.iter().rev().take_while(is_wait).count();
+        let is_fault =
+            matches!(&lab.exchanges.last()?.action, Line::Step(step) if view::is_fault(step));
+        let hidden = Some(waits.max(usize::from(is_fault))).filter(|&count| count > 0)?;
         let first = self.done.len().checked_sub(hidden)?;
         let before = first.checked_sub(1).map_or(Span::ZERO, |index| self.done[index].elapsed);
         let at = self.session.world().origin() + before;

@@ -41,9 +41,13 @@ pub fn shown(
     let until = place.position.map_or_else(|| trace.at(place.at), |position| position + 1);
     let stage = stage(world, eyes);
     let follow = &player.lesson().front.staging.follow;
+    let scene = view::scene::scene((world, trace), own, &stage, until, follow);
+    let mut commands = commands(trace, own, until, origin);
+    let lost = |&position: &usize| mark(trace, (position, Moment::Lost), origin, &names);
+    commands.extend(scene.lost_writes.iter().filter_map(lost));
     Shown {
-        scene: view::scene::scene((world, trace), own, &stage, until, follow),
-        commands: commands(trace, own, until, origin),
+        scene,
+        commands,
         until,
         is_caught_up: false,
         cli_at: 0,

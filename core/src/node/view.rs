@@ -142,12 +142,12 @@ impl Node {
     }
 
     pub fn gauges(&self) -> Gauges {
-        self.server.gauges()
+        Gauges::of(&self.server)
     }
 
     /// How many writes its replication stream has after `offset`, if the backlog can tell.
     pub fn writes_after(&self, offset: u64) -> Option<u64> {
-        self.server.writes_after(offset)
+        Gauges::writes_after(&self.server, offset)
     }
 
     /// How many commands its process has run, or its counters have counted since they were reset.

@@ -8,8 +8,9 @@ use serde::{Deserialize, Serialize};
 
 use super::{Job, Outcome, Run, Study};
 use crate::explore::{Course, Then};
+use crate::view::{self, Fate};
 use crate::words::Span;
-use crate::world::World;
+use crate::world::{Trace, World};
 
 /// So many moments are tried first. Then the time before the point of no return is cut finer.
 const MOMENTS: u64 = 20;
@@ -167,8 +168,18 @@ impl Point {
 
 pub(super) fn course(run: &Run) -> Result<Course, String> {
     const NOTHING: &str = "nothing goes wrong in this run that hashslot names, such as a lost \
-                           write of `$ workload`: let hashslot find such a run first";
+                           write: let hashslot find such a run first";
     let session = run.of_steps()?;
-    Course::new(World::formed(session.setup().clone()), session.trace())
+    let (begin, trace) = (World::formed(session.setup().clone()), session.trace());
+    Course::new(begin.clone(), trace)
+        .or_else(|| {
+            Course::checked(begin, (trace, session.ends_at()), "write lost", has_lost_write)
+        })
         .ok_or_else(|| NOTHING.to_owned())
+}
+
+/// Whether a write of a scripted client is lost. The world's hazards cover only the workload.
+fn has_lost_write(world: &World, trace: &Trace) -> bool {
+    let writes = view::own_writes(world, trace, &view::stage(world), trace.len());
+    writes.iter().any(|write| matches!(write.fate, Fate::Lost { .. }))
 }

@@ -128,6 +128,17 @@ fn the_point_of_no_return_lies_between_the_timeout_and_the_loss() {
 }
 
 #[test]
+fn the_lost_write_of_a_scripted_client_has_a_point_of_no_return() {
+    let lines =
+        ["$ partition 7001 | 7000 7002 7003 7004 7005", "7001> SET user:1 ann NX", "$ run 8s"];
+    let odds = complete(Odds::new(run(&lines), 4)).unwrap();
+    let report = odds.report();
+    assert_eq!(report.what, "write lost");
+    assert!((2_000..report.happened_at_ms).contains(&report.no_return_ms.unwrap()), "{report:?}");
+    assert!(complete(Odds::new(run(&lines[1..]), 4)).is_err());
+}
+
+#[test]
 fn a_sweep_says_that_its_step_does_nothing() {
     let experiment = Experiment {
         terrain: Terrain::default(),

@@ -43,6 +43,7 @@ pub use slot_map::{SlotMap, owner_in, slot_map};
 pub use stage::{
     Arc, Fault, NodeOnStage, OpinionOnStage, RoleOnStage, Stage, Truth, stage, stage_seen_by,
 };
+pub(crate) use timeline::is_fault;
 pub use timeline::{Direction, Filter, Moment, Moments, Told, is_news, next_shown, tell};
 pub use writes::{Copies, Follower, KEYS_MAX, Stream, Writes, writes};
 

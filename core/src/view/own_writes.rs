@@ -2,10 +2,10 @@
 //!
 //! The problem: "OK" says that one node has a write, and a person wants to know who has it now. The
 //! idea: what a write should have left behind is known from its command and its reply; the
-//! keyspaces of the moment say who has that. A write that a later one has replaced counts as lost if
-//! it never reached the master that acknowledged the later one (`lineage`). Of commands whose effect depends on what was there
-//! before, such as APPEND, of values that expire, and of keys that a workload writes as well,
-//! nothing is claimed but the answer.
+//! keyspaces of the moment say who has that. A write that a later one has replaced counts as lost
+//! if it never reached the master that acknowledged the later one (`lineage`). Of commands whose
+//! effect depends on what was there before, such as APPEND, of values that expire, and of keys that
+//! a workload writes as well, nothing is claimed but the answer.
 
 use std::collections::BTreeMap;
 
@@ -103,6 +103,8 @@ pub fn own_writes(world: &World, trace: &Trace, stage: &Stage, until: usize) -> 
 
 /// An acknowledged string that the cluster has lost.
 pub(super) struct LostWrite {
+    /// The position of its request.
+    pub position: usize,
     pub key: Bytes,
     /// The node that acknowledged it.
     pub by: u16,
@@ -127,7 +129,13 @@ pub(super) fn lost_writes(
         let Fate::Lost { by, .. } = fate((world, trace), stage, &asked[index..], is_newest) else {
             return None;
         };
-        Some(LostWrite { key: write.key.clone(), by, value: quoted(&bytes), bytes })
+        Some(LostWrite {
+            position: write.position,
+            key: write.key.clone(),
+            by,
+            value: quoted(&bytes),
+            bytes,
+        })
     };
     asked.iter().enumerate().skip(asked.len().saturating_sub(OWN_MAX)).filter_map(lost).collect()
 }
@@ -245,7 +253,10 @@ fn fate(
         };
     }
     let is_shared = world.workload().is_some() && write.key.starts_with(b"key:");
-    let expected = left_behind(write, reply).filter(|_| !is_shared);
+    // A later write without an answer may have changed the key.
+    let is_unsure = |it: &Asked| it.key == write.key && !matches!(it.answer, Answer::Given { .. });
+    let expected =
+        left_behind(write, reply).filter(|_| !is_shared && !writes.iter().any(is_unsure));
     let Some(expected) = expected else { return Fate::Acknowledged { by } };
     let owner = match stage.ring.is_empty() {
         true => Some(master_of(stage, by)),
@@ -266,13 +277,14 @@ fn fate(
     holders.sort();
     let (own, copies): (Vec<u16>, Vec<u16>) =
         holders.into_iter().partition(|&port| Some(port) == owner);
-    let heir = || expected.as_ref().and_then(|value| heir(world, write, value, owner == Some(by)));
+    let is_explained = || is_explained(world, trace, write, by);
+    let heir = || heir(world, write, expected.as_ref()?, owner == Some(by) && !is_explained());
     match own.first().copied().or_else(heir) {
         Some(keeper) => {
             let copies = copies.into_iter().filter(|&port| port != keeper).collect();
             Fate::Kept { owner: keeper, copies }
         }
-        None if is_explained(world, trace, write, by) => Fate::Acknowledged { by },
+        None if is_explained() => Fate::Acknowledged { by },
         None => Fate::Lost { by, owner, copies },
     }
 }
@@ -293,16 +305,11 @@ fn is_explained(world: &World, trace: &Trace, write: &Asked, by: u16) -> bool {
         return false;
     };
     let is_upset = |event: &Event| match &event.kind {
-        EventKind::Life(life) => {
-            event.id.owner == actor && !matches!(life, Life::Paused | Life::Resumed)
-        }
+        _ if event.id.owner != actor => false,
+        EventKind::Life(life) => !matches!(life, Life::Paused | Life::Resumed),
         EventKind::Fact(fact) => matches!(
             **fact,
-            Fact::BecameMaster { .. }
-                | Fact::Reassigned { .. }
-                | Fact::KeysDropped { .. }
-                | Fact::SlotGiven { .. }
-                | Fact::SlotsMoved { .. }
+            Fact::BecameReplica { .. } | Fact::Reassigned { .. } | Fact::KeysDropped { .. }
         ),
         _ => false,
     };
@@ -434,6 +441,42 @@ mod tests {
             "$ run 100ms",
         ]);
         assert_eq!(told, [Fate::Kept { owner: 7000, copies: vec![] }]);
+    }
+
+    #[test]
+    fn a_write_that_never_reached_the_new_master_is_lost_and_not_replaced() {
+        let failover = |fault: &str| {
+            let until = ["$ run until 7005 is master", "$ run until 7005 cluster ok"];
+            fates(&[
+                fault,
+                "7002> SET foo a",
+                "$ run 1s",
+                "$ kill 7002",
+                until[0],
+                until[1],
+                "7005> SET foo b",
+            ])
+        };
+        let lost = Fate::Lost { by: 7002, owner: Some(7005), copies: vec![] };
+        assert_eq!(failover("$ cut 7002 -> 7005")[0], lost);
+        assert_eq!(failover("$ run 1s")[0], Fate::Replaced { by: 7002 });
+    }
+
+    #[test]
+    fn a_key_that_a_script_or_an_unanswered_write_changed_is_not_lost() {
+        let script = "7002> EVAL \"redis.call('INCR', KEYS[1])\" 1 foo";
+        assert_eq!(fates(&["7002> SET foo 1", script]), [Fate::Acknowledged { by: 7002 }]);
+        let told = fates(&[
+            "$ client app aware via 7002",
+            "app> INCR foo",
+            "$ pause 7002",
+            "app> INCR foo",
+            "$ run 3s",
+            "$ resume 7002",
+            "$ run 1s",
+            "$ kill 7002",
+        ]);
+        assert_eq!(told, [Fate::Acknowledged { by: 7002 }, Fate::Unanswered]);
     }
 
     #[test]

@@ -177,7 +177,7 @@ impl Moment {
 }
 
 /// Whether a step changes what can happen, rather than letting time pass or asking something.
-fn is_fault(step: &Step) -> bool {
+pub(crate) fn is_fault(step: &Step) -> bool {
     match step {
         Step::Run(_) | Step::RunUntil { .. } | Step::Client { .. } => false,
         Step::Command { args, .. } => {

@@ -148,6 +148,19 @@ fn a_shown_solution_earns_nothing() {
 }
 
 #[test]
+fn a_reply_to_the_default_client_reaches_a_goal_and_its_redirect_is_free() {
+    let source = LESSON.replace(
+        "when: 7000 sees 7001 fail\nwhen: GET hello answers \"world\"",
+        "when: 7002> GET foo answers (nil)",
+    );
+    let source = source.replace("solution: 7000> GET hello", "solution: 7002> GET foo");
+    let mut table = Table(Lab::new());
+    table.ask(Ask::OpenText { file: "t.md".to_owned(), source });
+    table.shown(Ask::Continue);
+    assert_eq!(spent(&table.does(&["> GET foo"])), Some(1));
+}
+
+#[test]
 fn a_link_opens_at_the_goal_as_it_was() {
     let mut table = Table::new();
     let before = table.does(&["7000> GET hello", "$ kill 7001"]);

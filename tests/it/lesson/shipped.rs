@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use hashslot_core::lab::SHELF;
 use hashslot_core::lesson::{Block, Colour, Lesson, render_all};
 use hashslot_core::world::condition::FORMS;
 use hashslot_core::world::step::VERBS;
@@ -55,5 +56,29 @@ fn the_format_is_documented_row_by_row() {
     for text in verbs.chain(forms) {
         let cell = format!("`{}`", text.replace('|', "\\|"));
         assert!(document.contains(&cell), "{cell} is not in lesson-format.md");
+    }
+}
+
+fn shipped() -> impl Iterator<Item = Lesson> {
+    SHELF.iter().map(|shelved| Lesson::parse(shelved.file, shelved.source).unwrap())
+}
+
+/// A block is one press, and set-up needs none.
+#[test]
+fn no_lesson_needs_three_presses_without_something_to_read_or_decide() {
+    for lesson in shipped() {
+        let is_press = |block: &&Block| matches!(block, Block::Lab(lab) if !lab.is_setup());
+        for run in lesson.blocks.split(|block| !matches!(block, Block::Lab(_))) {
+            assert!(run.iter().filter(is_press).count() <= 2, "{}:{}", lesson.file, run[0].line());
+        }
+    }
+}
+
+/// A lesson of five minutes is over before a goal is due.
+#[test]
+fn the_learner_has_a_goal_for_every_five_minutes() {
+    for lesson in shipped().filter(|lesson| lesson.front.minutes > 5) {
+        let goals = lesson.blocks.iter().filter(|block| matches!(block, Block::Goal(_))).count();
+        assert!(goals as u32 >= lesson.front.minutes / 5, "{}: {goals} goals", lesson.file);
     }
 }

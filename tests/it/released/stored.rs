@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use hashslot_core::data::dataset_digest;
 use hashslot_core::lab::{Answer, Ask, LINK_LEAD, Pause, Player, SHELF, Shown};
-use hashslot_core::lesson::{Lesson, RunnerAsk};
+use hashslot_core::lesson::{Block, Lesson, RunnerAsk};
 use hashslot_core::words::Span;
 use hashslot_core::world::session::{Ending, Session};
 use hashslot_tests::binary;
@@ -131,6 +131,36 @@ fn a_stored_link_opens_to_the_same_state() {
         let expected: State = serde_json::from_str(&read(&known)).unwrap();
         assert_eq!(found, expected, "{}", path.display());
     }
+}
+
+/// A link counts presses. So a stored link, cut after some presses, is the one of that moment.
+#[test]
+fn a_link_from_the_middle_of_a_block_opens_there_and_one_press_finishes_the_block() {
+    let mut checked = 0;
+    let is_whole = |path: &PathBuf| path.to_string_lossy().contains("end-of-");
+    for path in stored("links", "txt").into_iter().filter(is_whole) {
+        let whole: State = serde_json::from_str(&read(&path.with_extension("json"))).unwrap();
+        for presses in 2..=4 {
+            let link = forged(read(&path).trim(), |saved| {
+                let presses = saved["d"][0]["n"].as_u64().unwrap().min(presses);
+                saved["d"] = serde_json::json!([{ "n": presses }]);
+                (saved["t"], saved["p"]) = (0.into(), serde_json::Value::Null);
+            });
+            let mut page = Page::new();
+            let opened = page.open_text("stored", &link);
+            let Answer::Opened { lesson, shown, .. } = opened else { panic!("{opened:?}") };
+            let (block, before) = (shown.lesson.block, &shown.lesson.done);
+            let Some(Block::Lab(lab)) = lesson.blocks.get(block) else { continue };
+            let is_left = |line: usize| before.iter().all(|step| step.line != line);
+            let left = lab.exchanges.iter().filter(|it| is_left(it.line)).count();
+            let after = page.shown(Ask::RunBlock { block });
+            let done = after.lesson.done.iter().map(|it| (it.step.clone(), it.printed.clone()));
+            let expected = &whole.done[..before.len() + left];
+            assert_eq!(done.collect::<Vec<_>>(), expected, "{}", path.display());
+            checked += usize::from(left < lab.exchanges.len());
+        }
+    }
+    assert!(checked >= 20, "{checked} links are in the middle of a block");
 }
 
 #[test]

@@ -158,7 +158,9 @@ fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
                     <span class="stars" role="img" aria-label={format!("{stars} of 3 stars")}>
                         { drawn(stars) }
                     </span>
-                    <strong>{ if is_retrying { " Best so far: reached" } else { " Goal reached" } }</strong>
+                    <strong>
+                        { if is_retrying { " Best so far: reached" } else { " Goal reached" } }
+                    </strong>
                     { format!(" with {}.", goal.budget.unit.counted(spent)) }
                 </p>
             } else {

@@ -53,13 +53,17 @@ pub fn Header(props: &Props) -> Html {
                 <a class="to-course" href="lessons.html">{ "Course" }</a>
                 <span class="lesson-title">{ title }</span>
             </p>
-            <div class="progress-bar">{ for lesson.zip(props.block).map(|(it, block)| progress(it, block)) }</div>
+            <div class="progress-bar">
+                { for lesson.zip(props.block).map(|(it, block)| progress(it, block)) }
+            </div>
             <div class="tools">
                 { study_button(&asker, props.elapsed.unwrap_or(Span::ZERO)) }
                 { tool(&asker, "share", "Share", Action::OpenSheet(Some(Sheet::Share))) }
             </div>
-            <Menu lesson={props.lesson.clone()} course={props.course.clone()} open={props.open.clone()}
-                engine={props.engine.clone()} arrival={props.arrival.clone()} worlds={props.worlds.clone()}
+            <Menu lesson={props.lesson.clone()} course={props.course.clone()}
+                open={props.open.clone()}
+                engine={props.engine.clone()} arrival={props.arrival.clone()}
+                worlds={props.worlds.clone()}
                 key={props.open.as_deref().unwrap_or_default().to_owned()} />
         </header>
     }
@@ -74,7 +78,9 @@ fn progress(lesson: &Lesson, block: usize) -> Html {
     html! {
         if total > 1 {
             <span class="part" role="img" aria-label={format!("Part {} of {total}", here.max(1))}>
-                { for (0..total).map(|part| html! { <i class={(part < here).then_some("done")} /> }) }
+                { for (0..total).map(|part| html! {
+                    <i class={(part < here).then_some("done")} /> })
+                }
             </span>
         }
     }
@@ -148,7 +154,8 @@ fn Menu(props: &MenuProps) -> Html {
             <ul class="panel">
                 <li class="beginnings">
                     { tool(&asker, "details", "Details", Action::OpenTab(Some(Tab::Events))) }
-                    { tool(&asker, "keys", "Settings and keys", Action::OpenSheet(Some(Sheet::Keys))) }
+                    { tool(&asker, "keys", "Settings and keys",
+                        Action::OpenSheet(Some(Sheet::Keys))) }
                 </li>
                 <li>
                     <a href="lessons.html">
@@ -167,7 +174,8 @@ fn Menu(props: &MenuProps) -> Html {
                 </li>
                 if props.worlds.shown == World::Page { { beginnings(props) } }
                 <li class="engine" id="engine" data-ready={props.engine.is_some().to_string()}>
-                    { props.engine.as_ref().map_or("starting ...".to_owned(), |it| format!("engine {it}")) }
+                    { props.engine.as_ref()
+                        .map_or("starting ...".to_owned(), |it| format!("engine {it}")) }
                 </li>
             </ul>
         </details>

@@ -62,7 +62,8 @@ pub fn LessonColumn(props: &Props) -> Html {
     use_sights(props, &asker);
     let open = props.lesson.as_ref().zip(props.revealed.as_ref());
     let next = open.and_then(|(lesson, revealed)| next_action(lesson, revealed));
-    use_focus_on_primary(open.map(|(_, it)| it.state.block).zip(next.clone()));
+    let is_begun = open.is_some_and(|(lesson, it)| has_progress(lesson, &it.state));
+    use_focus_on_primary(open.map(|(_, it)| it.state.block).zip(next.clone()), is_begun);
     let is_away = open.is_some_and(|(_, it)| it.state.pause == Pause::Away);
     use_sight_of_notice(is_away, props.trouble.clone());
     let Some((lesson, revealed)) = open else {
@@ -82,7 +83,9 @@ pub fn LessonColumn(props: &Props) -> Html {
     let place = props.place.as_deref();
     let blocks = lesson.blocks.iter().enumerate().take(count).map(|(index, it)| {
         let content = block(index, it, revealed, props, on_do);
-        html! { <div class="lesson-block" data-block={index.to_string()} key={index}>{ content }</div> }
+        html! {
+            <div class="lesson-block" data-block={index.to_string()} key={index}>{ content }</div>
+        }
     });
     html! {
         <main class="lesson" aria-label="Lesson" tabindex="-1">
@@ -113,7 +116,15 @@ fn next_action(lesson: &Lesson, revealed: &Revealed) -> Option<Next> {
         Some(Block::Lab(lab)) if lab.is_setup() => None,
         Some(Block::Lab(lab)) => {
             let is_left = |it: &&Exchange| state.done.iter().all(|done| done.line != it.line);
-            Some(Next::Run { block, steps: lab.exchanges.iter().filter(is_left).count() })
+            Some(Next::Run {
+                block,
+                steps: lab
+                    .exchanges
+                    .iter()
+                    .filter(is_left)
+                    .map(|it| it.action.to_string())
+                    .collect(),
+            })
         }
         _ => Some(Next::Below(block, state.ask.clone())),
     }
@@ -143,7 +154,10 @@ fn block(
         Block::Goal(goal) => {
             let (spent, checks) =
                 if is_current { (state.spent, state.checks.clone()) } else { (0, Vec::new()) };
-            html! { <GoalBlock goal={goal.clone()} {verdict} {is_current} {spent} {checks} {is_for_room} {on_do} /> }
+            html! {
+                <GoalBlock goal={goal.clone()} {verdict} {is_current} {spent} {checks}
+                    {is_for_room} {on_do} />
+            }
         }
         Block::Look(look) => html! { <LookBlock look={look.clone()} /> },
     }
@@ -171,7 +185,10 @@ fn nothing_open(trouble: &Trouble, course: &[Entry]) -> Html {
         Trouble::Broken(texts) => mistakes(texts),
     };
     let link = |entry: &Entry| {
-        html! { <p><a class="next" href={format!("#{}", entry.address)}>{ "Lesson: " }{ &entry.title }</a></p> }
+        html! {
+            <p><a class="next"
+                href={format!("#{}", entry.address)}>{ "Lesson: " }{ &entry.title }</a></p>
+        }
     };
     html! { <div role="alert">{ said }{ for course.iter().map(link) }</div> }
 }
@@ -223,7 +240,7 @@ const BEGINNING: usize = 1;
 
 /// Brings what is new into view, and the focus to the primary control.
 #[hook]
-fn use_focus_on_primary(step: Option<(usize, Next)>) {
+fn use_focus_on_primary(step: Option<(usize, Next)>, is_begun: bool) {
     let seen = use_mut_ref(BTreeSet::<usize>::new);
     use_effect_with(step, move |step| {
         let Some((block, _)) = step else { return };
@@ -244,7 +261,7 @@ fn use_focus_on_primary(step: Option<(usize, Next)>) {
         let news = first_new.and_then(|index| element(&format!("[data-block='{index}']")));
         match news {
             // A lesson that was opened in its midst shows where it stands.
-            _ if is_fresh && *block > BEGINNING => {
+            _ if is_fresh && is_begun && *block > BEGINNING => {
                 let here = element(&format!("[data-block='{block}']"));
                 here.iter().for_each(|it| scroll_to(it, ScrollLogicalPosition::Start));
             }

@@ -117,6 +117,11 @@ pub fn use_pointing() {
 
 fn point(event: &web_sys::Event) {
     let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+    // A click moves the focus to the enclosing column, while the pointer stays where it is.
+    let is_by_keyboard = |it: &Element| it.matches(":focus-visible").unwrap_or(true);
+    if event.type_() == "focusin" && !target.as_ref().is_some_and(is_by_keyboard) {
+        return;
+    }
     let pointed = target.and_then(|it| it.closest("[data-ref]").ok()??.get_attribute("data-ref"));
     let selector = if pointed.is_some() { "[data-ref]" } else { "[data-pointed]" };
     let Ok(all) = document().query_selector_all(selector) else { return };

@@ -11,8 +11,8 @@ use crate::lab::{Ask, RunnerAsk};
 /// What the bar offers.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Next {
-    /// Runs this block, which has this many steps left.
-    Run { block: usize, steps: usize },
+    /// Runs these steps, the rest of a block.
+    Run { block: usize, steps: Vec<String> },
     /// Skips the rest of the playback.
     Skip,
     /// The control is in the current block. The bar leads there while it is out of view.
@@ -36,8 +36,9 @@ pub fn NextAction(props: &Props) -> Html {
             element("main.lesson").map(|it| EventListener::new(&it, "scroll", move |_| check()));
         move || drop(listener)
     });
-    let (id, class, words, ask) = match props.next {
+    let (id, class, words, ask) = match &props.next {
         Next::Run { block, steps } => {
+            let (block, steps) = (*block, steps.len());
             let words = if steps == 1 {
                 "Run \u{2192}".to_owned()
             } else {
@@ -60,7 +61,11 @@ pub fn NextAction(props: &Props) -> Html {
     let tabindex = (id != "primary").then_some("-1");
     html! {
         <p class={classes!("next-action", (id != "primary").then_some("floating"))}>
-            <button {id} {class} {tabindex} type="button" {onclick}>{ words }</button>
+            <button {id} {class} {tabindex} type="button" {onclick}>{ words }
+                if let Next::Run { steps, .. } = &props.next {
+                    <span class="unseen">{ " " }{ steps.join("; ") }</span>
+                }
+            </button>
         </p>
     }
 }

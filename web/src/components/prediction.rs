@@ -111,7 +111,11 @@ pub fn Prediction(props: &Props) -> Html {
             if props.is_current && !has_verdict && !props.is_covered {
                 <details class="typed">
                     <summary>
-                        { if names_nodes(&props.predict) { "Or click a node, or type the reply" } else { "Or type the reply" } }
+                        if names_nodes(&props.predict) {
+                            { "Or click a node, or type the reply" }
+                        } else {
+                            { "Or type the reply" }
+                        }
                     </summary>
                     <input type="text" aria-label="The reply that you expect" oninput={on_type}
                         autocapitalize="off" autocomplete="off" spellcheck="false" />
@@ -263,7 +267,8 @@ mod tests {
     fn a_typed_reply_or_a_node_chooses_the_only_option_that_fits() {
         let source = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 1\n\
             misconception: M\ncluster: { masters: 3 }\n---\n\n```predict\nask: What?\n7000> GET a\n\
-            ( ) \"alice\"\n( ) (nil)\n( ) (error) MOVED 1 127.0.0.1:7001\n\
+            ( ) \"alice\"\n    never: No.\n( ) (nil)\n    never: No.\n\
+            ( ) (error) MOVED 1 127.0.0.1:7001\n    never: No.\n\
             ( ) (error) MOVED 1 127.0.0.1:7002\n```\n";
         let lesson = Lesson::parse("t.md", source).unwrap();
         let Block::Predict(predict) = &lesson.blocks[0] else { panic!("{lesson:?}") };

@@ -3,7 +3,9 @@
 
 use std::rc::Rc;
 
+use hashslot_core::view::Told;
 use hashslot_core::view::scene::{MessageKind, Party};
+use hashslot_core::world::step;
 use yew::prelude::*;
 
 use crate::asker::use_asker;
@@ -46,15 +48,18 @@ pub fn Says(props: &Props) -> Html {
     let on_terminal = move |_: MouseEvent| asker.tell(Action::ToggleTerminal);
     html! {
         <div class={classes!("says", tone)}>
-            <p id="says" role="status" aria-live="polite">{ sentence }</p>
+            <p id="says" role="status" aria-live="polite" title={sentence.clone()}>
+                { sentence }
+            </p>
             if props.is_busy || props.forming.is_some() {
                 if props.forming.is_none() {
                     <span class="busy" role="status">{ "Still computing ..." }</span>
                 }
                 <button id="stop" type="button" onclick={on_stop}>{ "Stop" }</button>
             }
-            <button id="why" type="button" onclick={on_click}
-                aria-disabled={position.is_none().to_string()}>{ "Why?" }</button>
+            <button id="why" type="button" onclick={on_click} hidden={position.is_none()}>
+                { "Why?" }
+            </button>
             <button id="terminal-button" type="button" title="Terminal (`)" aria-label="Terminal"
                 onclick={on_terminal}><span>{ "Terminal" }</span></button>
         </div>
@@ -71,17 +76,35 @@ fn sentence(shown: &Shown) -> Option<String> {
         .filter(|it| it.kind == MessageKind::Redirect && it.position == told.position);
     let explained = redirect.and_then(|message| {
         let Party::Node(node) = message.from else { return None };
-        let [word, slot, address] = message.text.split(' ').collect::<Vec<_>>()[..] else { return None };
+        let [word, slot, address] = message.text.split(' ').collect::<Vec<_>>()[..] else {
+            return None;
+        };
         let target = address.strip_prefix("127.0.0.1:").unwrap_or(address);
         Some(match word {
-            "ASK" => format!("Slot {slot} is moving, and {node} does not have this key. It says: ask {target}, this once."),
+            "ASK" => format!(
+                "Slot {slot} is moving, and {node} does not have this key. \
+                 It says: ask {target}, this once."
+            ),
             _ => format!("{node} does not serve slot {slot}, so it sends the client to {target}."),
         })
     });
+    let explained = explained.or_else(|| summary(shown, told));
     // The stage shows the unnamed clients of all prompts as one.
     let is_unnamed = told.node == "cli" || told.node.starts_with("client of ");
-    let rest = told.text.strip_prefix(&told.node).filter(|_| is_unnamed);
+    let rest = told
+        .text
+        .strip_prefix(&told.node)
+        .filter(|_| is_unnamed || told.node == step::Party::OUTSIDE);
     explained.or_else(|| {
         Some(rest.map_or_else(|| told.text.clone(), |rest| format!("The client{rest}")))
     })
+}
+
+/// A long reply as its label on the stage has it. The lesson and the terminal print all of it.
+fn summary(shown: &Shown, told: &Told) -> Option<String> {
+    const QUOTED_MAX: usize = 100;
+    let message = shown.scene.messages.last().filter(|it| it.position == told.position)?;
+    let Party::Node(node) = message.from else { return None };
+    (message.kind == MessageKind::Reply && told.text.len() > QUOTED_MAX)
+        .then(|| format!("{node} answers: {}", message.text))
 }

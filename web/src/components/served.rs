@@ -31,7 +31,7 @@ pub fn ServedColumn(props: &Props) -> Html {
                 <p>{ "Connect a client of your own to any node, for example:" }</p>
                 <pre><code>{ format!("redis-cli -c -p {port}") }</code></pre>
                 <p class="dim">
-                    { "What you do here happens to the cluster itself: kill a node on the stage, \
+                    { "What you do here happens to the cluster itself: stop a node on the stage, \
                        and your clients notice. They keep running while you look at the past." }
                 </p>
             }

@@ -144,14 +144,28 @@ fn control(
     }
 }
 
+/// `kill 7001`; of a longer step, the verb or the command.
+fn briefly(step: &str) -> &str {
+    let mut words = step.split(' ').filter(|word| !word.ends_with('>') && *word != "CLUSTER");
+    if step.len() <= "restart 7001".len() { step } else { words.next().unwrap_or(step) }
+}
+
 /// Time since the last fault, which is what one waits for; before any, since the start.
 fn clock(shown: &Shown) -> Html {
     match &shown.since_fault {
         Some((fault, ago)) => html! {
-            <><strong>{ "+" }{ spoken(*ago) }</strong><span>{ " since " }{ fault }</span></>
+            <>
+                <strong>{ "+" }{ spoken(*ago) }</strong>
+                <span>{ " since " }{ briefly(fault) }</span>
+            </>
         },
         None => {
-            html! { <><strong>{ spoken(shown.elapsed) }</strong><span class="unseen">{ " since the start" }</span></> }
+            html! {
+                <>
+                    <strong>{ spoken(shown.elapsed) }</strong>
+                    <span class="unseen">{ " since the start" }</span>
+                </>
+            }
         }
     }
 }

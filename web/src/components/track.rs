@@ -1,4 +1,5 @@
-//! The bar of the timeline: a mark with words for each moment and recent command, and where the page is.
+//! The bar of the timeline: a mark with words for each moment and recent command, and where the
+//! page is.
 //!
 //! Moments come in bursts: a quorum, a state that changes and an election lie milliseconds apart,
 //! after seconds of silence. So the bar keeps the order and the proportions of time only as far as
@@ -105,8 +106,8 @@ fn marks_of(shown: &Shown) -> Vec<&Mark> {
     marks
 }
 
-/// The centre of each mark's label in percent, or `None` if it has no room. The marks nearest to the
-/// cursor get their labels first, and minor moments last.
+/// The centre of each mark's label in percent, or `None` if it has no room. The marks nearest to
+/// the cursor get their labels first, and minor moments last.
 fn labels(marks: &[&Mark], places: &[f64], cursor: f64, width: f64) -> Vec<Option<f64>> {
     let mut order: Vec<usize> = (0..marks.len()).collect();
     order.sort_by_key(|&index| {

@@ -6,6 +6,7 @@
 //! nothing. How we differ: processor time and the allocator are not modelled, so these numbers are
 //! constants or derived from the keys; see each file.
 
+mod gauges;
 mod memory;
 mod persistence;
 mod process;
@@ -13,6 +14,7 @@ mod replication;
 mod stats;
 
 use bytes::Bytes;
+pub use gauges::Gauges;
 
 use crate::data::Reply;
 use crate::server::{Mode, Server};

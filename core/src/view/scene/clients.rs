@@ -221,8 +221,10 @@ fn stored<'a>(context: &Context<'a>, asked: u16, key: &Bytes) -> Option<&'a Byte
 fn copies(context: &Context, actor: ActorId, calls: &[&Call]) -> Vec<LocalCopy> {
     let mut copies: Vec<LocalCopy> = Vec::new();
     for call in calls.iter().rev().filter(|call| call.is(&["get"])) {
-        let (Some(Reply::Bulk(value)), Some(&key)) = (call.success(), call.keys.first()) else {
-            continue;
+        let (value, key) = match (call.success(), call.keys.first()) {
+            (Some(Reply::Bulk(value)), Some(&key)) => (Some(value), key),
+            (Some(Reply::Null), Some(&key)) => (None, key),
+            _ => continue,
         };
         if copies.len() == COPIES_MAX || copies.iter().any(|copy| copy.key == quote_arg(key)) {
             continue;
@@ -234,8 +236,8 @@ fn copies(context: &Context, actor: ActorId, calls: &[&Call]) -> Vec<LocalCopy> 
             }
             _ => false,
         });
-        let is_stale = stored(context, call.node, key) != Some(value);
-        let (key, value) = (quote_arg(key), quoted(value));
+        let is_stale = stored(context, call.node, key) != value;
+        let (key, value) = (quote_arg(key), value.map_or("(nil)".to_owned(), |it| quoted(it)));
         copies.push(LocalCopy { key, value, is_stale, is_invalidated });
     }
     copies

@@ -9,7 +9,6 @@ use crate::words::{ActorId, Span, Time};
 use crate::world::World;
 use crate::world::client::ClientNote;
 use crate::world::event::{Event, EventKind};
-use crate::world::step::Step;
 use crate::world::trace::Trace;
 
 /// How many entries of each index are read. Bounds the cost of a frame.
@@ -97,14 +96,6 @@ impl<'a> History<'a> {
             }
         }
         facts
-    }
-
-    /// The last step other than a wait.
-    pub fn last_step(&self) -> Option<&'a Step> {
-        self.notes.iter().rev().find_map(|(_, event)| match &event.kind {
-            EventKind::Step(step) => Some(&**step),
-            _ => None,
-        })
     }
 }
 

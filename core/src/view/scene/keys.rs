@@ -28,6 +28,8 @@ pub struct KeyChip {
     pub slot: Slot,
     /// A string in quotes, or the type and size of a collection. Of a lost write, what was written.
     pub value: String,
+    /// As OBJECT ENCODING reports it; empty if the key is absent.
+    pub encoding: String,
     /// The remaining time to live.
     pub ttl: Option<Span>,
     pub state: KeyState,
@@ -45,6 +47,8 @@ pub enum KeyState {
     Deleted,
     Expired,
     Evicted,
+    /// The node acknowledged the write and still has it, but the owner of the slot does not.
+    Stranded,
     /// The write was acknowledged, and the cluster no longer has it.
     Lost,
 }
@@ -78,7 +82,7 @@ const FOCUS_MAX: usize = 4;
 /// The keys that the lesson names or the clients have used, the most relevant first.
 pub(super) struct Followed {
     pub keys: Vec<Bytes>,
-    lost: Vec<LostWrite>,
+    pub lost: Vec<LostWrite>,
 }
 
 impl Followed {
@@ -114,14 +118,17 @@ pub(super) fn of(context: &Context, followed: &Followed, node: &Subject) -> Keys
             name: quote_arg(key),
             slot: slot_of_key(key),
             value,
+            encoding: keyspace.get_stored(key).map_or("", |it| it.encoding()).to_owned(),
             ttl,
             state,
             order: first_use(context, key),
         };
         let gone = gone(context, node, key).filter(|_| keyspace.get_stored(key).is_none());
         if let Some(lost) = lost.filter(|_| gone.is_none()) {
-            chips.push(chip(lost.value.clone(), None, KeyState::Lost));
-            if keyspace.get_stored(key).and_then(|it| it.text()) == Some(&lost.bytes) {
+            let has_it = keyspace.get_stored(key).and_then(|it| it.text()) == Some(&lost.bytes);
+            let state = if has_it { KeyState::Stranded } else { KeyState::Lost };
+            chips.push(chip(lost.value.clone(), None, state));
+            if has_it {
                 continue;
             }
         }

@@ -5,14 +5,14 @@ use serde::{Deserialize, Serialize};
 
 use super::Context;
 use super::clients::card_name;
-use crate::data::{PrintForm, Reply, print_reply};
+use super::replies::reply_text;
+use crate::data::Reply;
 use crate::node::{Fact, Kind, Signal};
 use crate::view::events::shortened;
 use crate::view::glimpse::texts;
 use crate::words::{ActorId, NodeId, Span, quote_arg};
 use crate::world::client::{ClientNote, Failure, Redirect};
 use crate::world::event::{Event, EventKind, ReplicationPart, What};
-use crate::world::step::Step;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Message {
@@ -55,7 +55,7 @@ pub enum MessageKind {
 const MESSAGES_MAX: usize = 4;
 /// For how long, in simulated time, the message behind a fact stays on the stage.
 const FACT_SHOWN: Span = Span::from_millis(900);
-const TEXT_MAX: usize = 80;
+pub(super) const TEXT_MAX: usize = 80;
 /// How many causes back the message that brought an event may be.
 const CAUSES_MAX: usize = 6;
 /// How many events after an election starts its requests are looked for.
@@ -77,26 +77,6 @@ pub(super) fn of(context: &Context) -> Vec<Message> {
 pub(super) fn command_text(args: &[Bytes]) -> String {
     let word = |arg: &Bytes| shortened(&quote_arg(&arg[..arg.len().min(4 * TEXT_MAX)]), TEXT_MAX);
     shortened(&args.iter().take(TEXT_MAX).map(word).collect::<Vec<_>>().join(" "), TEXT_MAX)
-}
-
-fn reply_text(reply: &Reply) -> String {
-    let text = match reply {
-        Reply::Error(text) => text.clone(),
-        Reply::Bulk(bytes) | Reply::Verbatim { text: bytes, .. } if bytes.contains(&b'\n') => {
-            let text = String::from_utf8_lossy(bytes);
-            let mut lines = text.lines().filter(|line| !line.starts_with('#'));
-            format!("{} ...", lines.next().unwrap_or_default())
-        }
-        Reply::Array(items) if items.iter().all(|item| matches!(item, Reply::Bulk(_))) => {
-            let texts = texts(reply);
-            if texts.is_empty() { "(empty array)".to_owned() } else { texts.join(", ") }
-        }
-        _ => {
-            let printed = print_reply(reply, PrintForm::Quoted);
-            printed.split_whitespace().take(TEXT_MAX).collect::<Vec<_>>().join(" ")
-        }
-    };
-    shortened(&text, TEXT_MAX)
 }
 
 /// The requests and replies of the last step.
@@ -139,22 +119,19 @@ fn of_exchange(context: &Context) -> Vec<Message> {
             }
             _ => continue,
         };
-        messages.push(Message { position, from: Party::Node(node), to: client, kind, text });
+        let from = Party::Node(node);
+        // A client that tries again and then gives up notes the same failure twice.
+        messages.retain(|it| (it.kind, &it.from, &it.text) != (MessageKind::Error, &from, &text));
+        messages.push(Message { position, from, to: client, kind, text });
     }
     messages
 }
 
-/// A command as its step was written: with ports in place of node ids.
+/// A command with ports in place of node ids.
 fn request_text(context: &Context, sent: &[Bytes]) -> String {
-    let mut args = sent.to_vec();
-    if let Some(Step::Command { ids, args: written, .. }) = context.history.last_step()
-        && written.len() == args.len()
-    {
-        for (&place, port) in ids {
-            args[place] = Bytes::from(port.number().to_string());
-        }
-    }
-    command_text(&args)
+    let port = |arg: &Bytes| context.ports.get(NodeId::parse(arg)?);
+    let shown = |arg: &Bytes| port(arg).map_or_else(|| arg.clone(), |it| it.to_string().into());
+    command_text(&sent.iter().take(TEXT_MAX).map(shown).collect::<Vec<_>>())
 }
 
 fn reply_kind(reply: &Reply) -> MessageKind {
@@ -272,6 +249,8 @@ fn content(context: &Context, what: &What, fact: Option<&Fact>) -> Option<(Messa
             (MessageKind::VoteRequest, "Vote for me?".to_owned())
         }
         What::Bus { kind: Kind::AuthAck, .. } => (MessageKind::Vote, "vote".to_owned()),
+        What::Bus { kind: Kind::Publish, .. } => bus("PUBLISH, to every node".to_owned()),
+        What::Bus { kind: Kind::PublishShard, .. } => bus("SPUBLISH, to this shard".to_owned()),
         What::Bus { kind: Kind::MfStart, .. } => bus("Pause your writes".to_owned()),
         What::Bus { kind: kind @ (Kind::Ping | Kind::Pong), .. } => bus(match fact {
             Some(

@@ -13,6 +13,7 @@ mod memory;
 mod messages;
 mod opinions;
 mod replication;
+mod replies;
 mod shards;
 #[cfg(test)]
 mod tests;
@@ -50,6 +51,8 @@ pub struct Scene {
     pub messages: Vec<Message>,
     /// The keys of the shown command.
     pub focus: Vec<KeyFocus>,
+    /// The positions of the requests of acknowledged writes that are lost by now.
+    pub lost_writes: Vec<usize>,
 }
 
 /// The layers of one node.
@@ -100,34 +103,34 @@ pub fn scene(
 ) -> Scene {
     let history = History::of(world, trace, moments.journal(), until);
     let context = Context { world, stage, ports: Ports::of(world), history };
-    let messages = messages::of(&context);
+    let followed = keys::Followed::of(&context, follow);
     Scene {
         shards: shards::of(&context, moments.journal()),
-        nodes: nodes(&context, follow),
+        nodes: nodes(&context, &followed),
         clients: clients::of(&context),
         focus: keys::focus(&context),
-        messages,
+        messages: messages::of(&context),
+        lost_writes: followed.lost.iter().map(|write| write.position).collect(),
     }
 }
 
-fn nodes(context: &Context, follow: &[String]) -> Vec<NodeScene> {
+fn nodes(context: &Context, followed: &keys::Followed) -> Vec<NodeScene> {
     if context.stage.nodes.len() > DETAILED_NODES_MAX {
         return Vec::new();
     }
-    let followed = keys::Followed::of(context, follow);
     let is_seen = |port: u16| context.stage.seen_by.is_none_or(|viewer| viewer == port);
     let servers = context.world.servers().filter(|(_, port, _)| is_seen(port.number()));
     let node = |(_, port, server): (_, crate::world::step::Port, &Server)| {
         let subject = Subject { port: port.number(), server, gauges: server.node.gauges() };
-        let keys = keys::of(context, &followed, &subject);
+        let keys = keys::of(context, followed, &subject);
         NodeScene {
             port: subject.port,
             access: clients::access(&subject),
             opinions: opinions::of(context, &subject),
             replication: replication::of(context, &subject),
-            disk: disk::of(&followed, &subject),
+            disk: disk::of(followed, &subject),
             memory: memory::of(&subject),
-            channels: channels::of(&followed, &subject),
+            channels: channels::of(followed, &subject),
             keys,
         }
     };

@@ -17,6 +17,8 @@ pub struct Opinions {
     pub bans: Vec<(u16, Span)>,
     /// The unflagged peer whose answer it has awaited longest, and for how long.
     pub awaits: Option<(u16, Span)>,
+    /// Its own `cluster-node-timeout`.
+    pub timeout_ms: u64,
     pub candidacy: Option<Candidacy>,
     pub vote: Option<Vote>,
     /// Whether the process is in the middle of a slow command.
@@ -70,7 +72,8 @@ pub(super) fn of(context: &Context, subject: &Subject) -> Opinions {
         return Opinions::default();
     }
     let clock_ms = subject.server.clock(world.epoch(), world.now()).millis();
-    let mut opinions = Opinions::default();
+    let mut opinions =
+        Opinions { timeout_ms: node.config().node_timeout_ms, ..Opinions::default() };
     for belief in node.beliefs().filter(|belief| belief.id != node.known_as()) {
         let Some(port) = context.ports.get(belief.id) else { continue };
         opinions.knows.push(port);

@@ -1,3 +1,5 @@
+//! The layers of short runs.
+
 use super::*;
 use crate::view::stage;
 use crate::world::session::Session;
@@ -73,7 +75,7 @@ fn a_write_of_the_minority_is_lost_even_if_the_key_is_written_again() {
         "$ run until 7002 linked to 7005",
     ]);
     let expected = [("foo", "\"ann\"", KeyState::Lost), ("foo", "\"bob\"", KeyState::Present)];
-    assert_eq!(chips(&scene, 7002), expected);
+    assert_eq!((chips(&scene, 7002), scene.lost_writes.len()), (expected.to_vec(), 1));
 }
 
 #[test]

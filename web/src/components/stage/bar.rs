@@ -88,8 +88,10 @@ pub fn pins(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Html {
         }
     }
     let size = layout.metrics.font;
+    let head = |slot: &Slot| Place::new(layout.slot_x(slot.number().into()), layout.bar.top - 10.0);
+    pins.iter().for_each(|(slot, _)| labels.reserve(Area::around(head(slot), 8.0, 8.0)));
     let pin = |(slot, wordings): &(Slot, [String; 2])| {
-        let head = Place::new(layout.slot_x(slot.number().into()), layout.bar.top - 10.0);
+        let head = head(slot);
         let choices = wordings.iter().skip(usize::from(layout.is_narrow()));
         let label = choices.into_iter().find_map(|wording| {
             let wording = Font::Bold.fit(wording, size, layout.bar.width() * 0.7);
@@ -102,7 +104,8 @@ pub fn pins(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Html {
         });
         html! {
             <g class="pin" data-slot={slot.to_string()}>
-                <path d={format!("M{} {}v12m0 {}v7", px(head.x), px(head.y), px(layout.bar.height() - 4.0))} />
+                <path d={format!("M{} {}v12m0 {}v7", px(head.x), px(head.y),
+                    px(layout.bar.height() - 4.0))} />
                 <circle cx={px(head.x)} cy={px(head.y)} r="4" />
                 { label.unwrap_or_default() }
             </g>

@@ -1,7 +1,7 @@
 //! The canvas above the stage, on which messages move.
 //!
-//! Moving SVG elements would lay the picture out anew in every frame, so dots are painted. Frames are
-//! requested only while something moves.
+//! Moving SVG elements would lay the picture out anew in every frame, so dots are painted. Frames
+//! are requested only while something moves.
 
 use std::cell::{Cell, RefCell};
 use std::f64::consts::TAU;

@@ -108,16 +108,18 @@ impl Card {
         if self.is_tile {
             let size = (whole.width() / 3.4).min(15.0);
             let [suspected, failed] = self.flagged_by.each_ref().map(|by| !by.is_empty());
+            let flag = if failed { "flag tone-bad" } else { "flag tone-warn" };
+            let port = self.port.to_string();
             return html! {
                 <>
                     { rect("frame head", whole, (whole.height() / 4.0).min(7.0)) }
                     if whole.width() >= LABELLED_MIN {
                         <g class="header">
-                            { text(&self.port.to_string(), Font::Bold, size, whole.centre(), "port middle") }
+                            { text(&port, Font::Bold, size, whole.centre(), "port middle") }
                         </g>
                     }
                     if failed || suspected {
-                        { rect(if failed { "flag tone-bad" } else { "flag tone-warn" }, whole.grown(1.5), 4.0) }
+                        { rect(flag, whole.grown(1.5), 4.0) }
                     }
                 </>
             };

@@ -1,39 +1,56 @@
 //! What the stage hides while a prediction is open, because it would be the answer.
 
+use hashslot_core::lesson::Predict;
 use hashslot_core::node::spec_of;
-use hashslot_core::view::owner_in;
+use hashslot_core::view::{RoleOnStage, owner_in};
 use hashslot_core::words::{quote_arg, slot_of_key};
 use hashslot_core::world::step::{ClientName, Step};
 
 use crate::lab::Shown;
 
-/// The keys that the open question reads, on the node that will answer it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// What an open prediction hides. Lost writes are always hidden.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Cover {
-    pub port: u16,
-    /// Empty if the question counts all keys.
+    /// The nodes whose keys are hidden: the one that will answer, and its replicas.
+    pub ports: Vec<u16>,
+    /// The keys that the question reads; empty if it counts all keys.
     pub keys: Vec<String>,
+    /// Whether CLUSTERDOWN is among the options.
+    pub hides_health: bool,
+    /// Whether waiting is among the options.
+    pub hides_pause: bool,
 }
 
 impl Cover {
-    /// `None` if the step writes, or reads nothing that this node could have.
-    pub fn of(step: &Step, shown: &Shown) -> Option<Cover> {
-        let Step::Command { client, args, .. } = step else { return None };
-        let spec = spec_of(args).filter(|spec| !spec.is_write())?;
-        let keys: Vec<_> = spec.keys_of(args).collect();
-        let owner = keys.first().and_then(|key| owner_in(&shown.stage.ring, slot_of_key(key)));
-        let port = match client {
-            ClientName::Node(port) => port.number(),
-            ClientName::Cli => owner.unwrap_or(shown.cli_at),
-            ClientName::Named(name) => {
-                shown.scene.clients.iter().find(|card| card.name == name.as_str())?.node?
-            }
-        };
-        let shard = |port| shown.scene.shards.iter().find(|it| it.0 == port).map(|it| it.1);
-        let may_have_it = !keys.is_empty() && owner.is_none_or(|it| shard(it) == shard(port));
-        let keys = keys.into_iter().map(|key| quote_arg(key)).collect();
-        (may_have_it || spec.name == "dbsize").then_some(Cover { port, keys })
+    pub fn of(predict: &Predict, shown: &Shown) -> Cover {
+        let lines = || predict.options.iter().flat_map(|option| &option.output);
+        let offers = |word: &str| lines().any(|line| line.text.contains(word));
+        let (ports, keys) = read(&predict.step, shown).unwrap_or_default();
+        Cover { ports, keys, hides_health: offers("CLUSTERDOWN"), hides_pause: offers("(waiting)") }
     }
+}
+
+/// The nodes and keys that a step reads; `None` if it writes, or asks a node of another shard.
+fn read(step: &Step, shown: &Shown) -> Option<(Vec<u16>, Vec<String>)> {
+    let Step::Command { client, args, .. } = step else { return None };
+    let spec = spec_of(args).filter(|spec| !spec.is_write())?;
+    let keys: Vec<_> = spec.keys_of(args).collect();
+    let owner = keys.first().and_then(|key| owner_in(&shown.stage.ring, slot_of_key(key)));
+    let port = match client {
+        ClientName::Node(port) => port.number(),
+        ClientName::Cli => owner.unwrap_or(shown.cli_at),
+        ClientName::Named(name) => {
+            shown.scene.clients.iter().find(|card| card.name == name.as_str())?.node?
+        }
+    };
+    let shard = |port| shown.scene.shards.iter().find(|it| it.0 == port).map(|it| it.1);
+    let may_have_it = !keys.is_empty() && owner.is_none_or(|it| shard(it) == shard(port));
+    let ports = shown.stage.nodes.iter().filter(|node| match node.role {
+        RoleOnStage::Sentinel => false,
+        role => node.port == port || role == RoleOnStage::Replica { of: Some(port) },
+    });
+    let keys = keys.into_iter().map(|key| quote_arg(key)).collect();
+    (may_have_it || spec.name == "dbsize").then(|| (ports.map(|node| node.port).collect(), keys))
 }
 
 #[cfg(test)]
@@ -44,11 +61,10 @@ mod tests {
     #[test]
     fn only_a_read_in_the_shard_of_its_key_is_covered() {
         let (shown, _) = shown(3, 1, &[]);
-        let cover =
-            |line| Cover::of(&Step::parse(line).unwrap(), &shown).map(|it| (it.port, it.keys));
-        assert_eq!(cover("7005> GET foo"), Some((7005, vec!["foo".to_owned()])));
-        assert_eq!(cover("> TTL foo"), Some((7002, vec!["foo".to_owned()])));
-        assert_eq!(cover("7003> DBSIZE"), Some((7003, vec![])));
+        let cover = |line| read(&Step::parse(line).unwrap(), &shown);
+        assert_eq!(cover("7005> GET foo"), Some((vec![7005], vec!["foo".to_owned()])));
+        assert_eq!(cover("> TTL foo"), Some((vec![7002, 7005], vec!["foo".to_owned()])));
+        assert_eq!(cover("7003> DBSIZE"), Some((vec![7003], vec![])));
         assert_eq!((cover("7000> GET foo"), cover("7002> SET foo 1")), (None, None));
     }
 }

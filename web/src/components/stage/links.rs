@@ -91,10 +91,16 @@ pub fn faults(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Html,
             continue;
         };
         let route = routes::between(layout, from, to);
-        lines.push(html! { <path class={if words.is_some() { "cut" } else { "pointed" }} d={route.path()} /> });
+        lines.push(html! {
+            <path class={if words.is_some() { "cut" } else { "pointed" }} d={route.path()} />
+        });
         pills.extend(words.and_then(|words| labels.pill(&words, &route)).map(|pill| pill.draw()));
     }
-    let group = |parts: Vec<Html>| html! { <g class="faults tone-bad" aria-hidden="true">{ for parts }</g> };
+    let group = |parts: Vec<Html>| {
+        html! {
+            <g class="faults tone-bad" aria-hidden="true">{ for parts }</g>
+        }
+    };
     (group(lines), group(pills))
 }
 

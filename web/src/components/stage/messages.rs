@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::labels::{Labels, Pill};
 use super::layers::clients::Client;
 use super::layout::Layout;
-use super::plane::Route;
+use super::plane::{Area, Route};
 use super::routes;
 use crate::lab::{Redirected, Shown};
 use crate::watching::present;
@@ -86,6 +86,9 @@ pub fn draw(
     let first = if layout.is_narrow() { routed.len().saturating_sub(2) } else { 0 };
     let attempt = |skipped: usize| {
         let mut tried = labels.clone();
+        routed[skipped..]
+            .iter()
+            .for_each(|(.., route)| tried.reserve(Area::around(route.end(), 8.0, 14.0)));
         let place = |(_, words, route): &(&Message, String, Route)| tried.pill(words, route);
         let pills: Option<Vec<Pill>> = routed[skipped..].iter().map(place).collect();
         Some((skipped, pills?, tried))
@@ -98,7 +101,8 @@ pub fn draw(
     let arrows = routed[skipped..].iter().map(|(message, _, route)| arrow(message, route));
     let pills = routed[skipped..].iter().zip(&pills).map(|((message, ..), pill)| {
         html! {
-            <g key={key(message)} class={classes!("message", class(message.kind))} data-what={message.text.clone()}>
+            <g key={key(message)} class={classes!("message", class(message.kind))}
+                data-what={message.text.clone()}>
                 { pill.draw() }
             </g>
         }

@@ -7,7 +7,7 @@
 //! - `picture`: the SVG, made of `bar`, `card` with `rows` from the `layers`, `links`, `messages`.
 //! - `cover`: what an open prediction hides.
 //! - `flights`, `canvas`: background traffic, painted above the SVG.
-//! - `toolbar`, `tools`, `deeds`, `menu`, `menus`: the controls.
+//! - `toolbar`, `tools`, `repairs`, `deeds`, `menu`, `menus`: the controls.
 
 mod bar;
 mod canvas;
@@ -26,6 +26,7 @@ mod menus;
 mod messages;
 mod picture;
 mod plane;
+mod repairs;
 mod routes;
 mod rows;
 #[cfg(test)]
@@ -91,8 +92,12 @@ pub fn StagePanel(props: &Props) -> Html {
     let is_splitting = use_state_eq(|| false);
     let sky = use_memo((), |()| Sky::default());
     let identity = props.lesson.as_ref().map(|lesson| Arc::as_ptr(lesson) as usize);
-    let (initial, has_client_rows) = *use_memo(identity, |_| {
-        props.lesson.as_ref().map(|it| (it.layers(), has_client_state(it))).unwrap_or_default()
+    let (initial, has_client_rows, has_caches) = *use_memo(identity, |_| {
+        props
+            .lesson
+            .as_ref()
+            .map(|it| (it.layers(), has_client_state(it), it.source.contains("CLIENT TRACKING")))
+            .unwrap_or_default()
     });
     let layers = props.layers.unwrap_or(initial);
     let found = props.shown.as_ref().zip(props.lesson.as_ref());
@@ -112,7 +117,7 @@ pub fn StagePanel(props: &Props) -> Html {
     let question =
         found.zip(props.question).and_then(|((_, lesson), block)| prediction(lesson, block));
     let on_node = use_callback(question.cloned(), {
-        let (open, chosen) = (open.setter(), chosen.setter());
+        let (asker, open, chosen) = (asker.clone(), open.setter(), chosen.setter());
         move |port: u16, question| {
             chosen.set(Some(port));
             match question.as_ref().and_then(|predict| option_naming(predict, port)) {
@@ -130,7 +135,7 @@ pub fn StagePanel(props: &Props) -> Html {
     let Some(((shown, lesson), layout)) = found.zip((*layout).as_ref()) else {
         return html! { <section class="stage" aria-label="Stage" ref={root} /> };
     };
-    let cover = question.and_then(|predict| Cover::of(&predict.step, shown));
+    let cover = question.map(|predict| Cover::of(predict, shown));
     let sources = Sources {
         stage: &shown.stage,
         scene: &shown.scene,
@@ -139,6 +144,7 @@ pub fn StagePanel(props: &Props) -> Html {
         cover: cover.as_ref(),
         sights: &props.ringed,
         is_narrow: layout.is_narrow(),
+        has_caches,
     };
     let outside = shown.live.map(|live| live.served.clients);
     let speaker = shown.now.as_ref().and_then(|told| told.node.parse().ok());
@@ -150,10 +156,12 @@ pub fn StagePanel(props: &Props) -> Html {
     }
 
     let Size { width, height } = layout.size;
-    let faults = &shown.stage.faults;
+    // On a narrow stage the corner has no room, so the buttons are in the toolbar's panel.
+    let repairs = |is_here: bool| is_here.then(|| repairs::buttons(&shown.stage, &asker));
     let is_large = layout.density != Density::Cards;
     html! {
-        <section class={classes!("stage", shown.stage.seen_by.map(|_| "believed"))} aria-label="Stage" ref={root}>
+        <section class={classes!("stage", shown.stage.seen_by.map(|_| "believed"))}
+            aria-label="Stage" ref={root}>
             <svg id="stage" class={classes!("picture", is_large.then_some("large"))}
                 viewBox={format!("0 0 {width} {height}")} role="group"
                 aria-label={describe(shown, &messages)} onkeydown={on_arrow_key(layout)}>
@@ -161,11 +169,13 @@ pub fn StagePanel(props: &Props) -> Html {
             </svg>
             <Canvas sky={(*sky).clone()} size={layout.size} />
             <Toolbar {layers} {initial} seen_by={shown.stage.seen_by} traffic={shown.traffic}
-                ports={Rc::new(shown.ports.clone())} {on_split} />
+                ports={Rc::new(shown.ports.clone())} {on_split}>
+                { for repairs(layout.is_narrow()) }
+            </Toolbar>
             <Tools layout={layout.clone()} ports={shown.ports.clone()} is_cutting={is_splitting}
-                seen_by={shown.stage.seen_by}
-                is_cut={faults.iter().any(|it| it.is_cut || it.latency.is_some())}
-                is_dropping={faults.iter().any(|it| !it.drops.is_empty())} />
+                seen_by={shown.stage.seen_by}>
+                { for repairs(!layout.is_narrow()) }
+            </Tools>
             if let Some(which) = *open {
                 <OpenMenu {which} shown={shown.clone()} layout={layout.clone()}
                     on_open={Callback::from(move |which| open.set(which))} />

@@ -69,10 +69,15 @@ impl Picture {
         let (arrows, words) = messages::draw(shown, layout, &self.clients, &mut labels);
         let nodes = self.cards.iter().enumerate().map(|(index, card)| {
             let is_tab_stop = index == 0 || layout.density == Density::Cards;
-            html! { <Node key={card.port} card={card.clone()} {metrics} {is_tab_stop} on_open={on_node} /> }
+            html! {
+                <Node key={card.port} card={card.clone()} {metrics} {is_tab_stop}
+                    on_open={on_node} />
+            }
         });
         let details = self.details.iter().map(|card| {
-            html! { <g class={card.classes()} transform={card.transform()}>{ card.body(metrics) }</g> }
+            html! {
+                <g class={card.classes()} transform={card.transform()}>{ card.body(metrics) }</g>
+            }
         });
         html! {
             <>
@@ -80,7 +85,9 @@ impl Picture {
                 { replication }
                 { faults }
                 { arrows }
-                <g class="clients">{ for self.clients.iter().map(|client| client.draw(metrics)) }</g>
+                <g class="clients">
+                    { for self.clients.iter().map(|client| client.draw(metrics)) }
+                </g>
                 <g class="nodes">{ for nodes }</g>
                 <g class="details" aria-hidden="true">{ for details }</g>
                 { pins.unwrap_or_default() }

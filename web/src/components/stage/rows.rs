@@ -113,10 +113,13 @@ impl Row {
         {
             let left = left_font.fit(short, size, room);
             let rest = room - left_font.width(&left, size) - gap;
-            let right = if rest < 3.0 * size {
-                String::new()
-            } else {
-                right_font.fit(&self.right, size, rest)
+            // Of `"moon" old` the value is kept, and the colour says the rest. A part of a short
+            // value, such as `10…` of `10 MB`, would mislead.
+            let value = self.right.split_inclusive("\" ").next().unwrap_or_default().trim_end();
+            let is_cut = right_font.width(value, size) > rest;
+            let right = match is_cut && (rest < 3.0 * size || !value.starts_with('"')) {
+                true if self.tone == Tone::Plain || rest < 3.0 * size => String::new(),
+                _ => right_font.fit(value, size, rest),
             };
             return (left, right);
         }

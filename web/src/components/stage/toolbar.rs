@@ -28,6 +28,8 @@ pub struct Props {
     pub traffic: Traffic,
     pub ports: Rc<Vec<u16>>,
     pub on_split: Callback<()>,
+    /// Further buttons of the panel.
+    pub children: Html,
 }
 
 #[component]
@@ -37,7 +39,8 @@ pub fn Toolbar(props: &Props) -> Html {
         let (asker, layers) = (asker.clone(), props.layers.toggled(layer));
         let name = layer.name();
         html! {
-            <button type="button" class="layer" data-layer={name} aria-pressed={props.layers.has(layer).to_string()}
+            <button type="button" class="layer" data-layer={name}
+                aria-pressed={props.layers.has(layer).to_string()}
                 onclick={move |_| asker.tell(Action::ShowLayers(layers))}>
                 { name[..1].to_ascii_uppercase() + &name[1..] }
             </button>
@@ -59,7 +62,9 @@ pub fn Toolbar(props: &Props) -> Html {
     let on_split = props.on_split.reform(|_: MouseEvent| _ = close_menu());
     let view = |port: &u16| {
         let selected = props.seen_by == Some(*port);
-        html! { <option value={port.to_string()} {selected}>{ format!("as {port} sees it") }</option> }
+        html! {
+            <option value={port.to_string()} {selected}>{ format!("as {port} sees it") }</option>
+        }
     };
     let traffic = |&(name, traffic): &(&'static str, Traffic)| {
         html! { <option value={name} selected={props.traffic == traffic}>{ name }</option> }
@@ -69,23 +74,30 @@ pub fn Toolbar(props: &Props) -> Html {
             <span class="wide" aria-hidden="true">{ "Show" }</span>
             <span class="wide chips">{ for props.initial.iter().take(CHIPS_MAX).map(toggle) }</span>
             <details class="menu" id="view">
-                <summary aria-label="More layers and views" title="More layers and views">{ "+" }</summary>
+                <summary aria-label="More layers and views" title="More layers and views">
+                    { "+" }
+                </summary>
                 <div class="panel">
                     <p class="chips">{ for Layer::ALL.map(toggle) }</p>
                     <label>
                         { "View" }
                         <select id="seen-by" onchange={on_see}>
-                            <option value="" selected={props.seen_by.is_none()}>{ "reality" }</option>
+                            <option value="" selected={props.seen_by.is_none()}>
+                                { "reality" }
+                            </option>
                             { for props.ports.iter().map(view) }
                         </select>
                     </label>
                     <label>
                         { "Moving messages" }
-                        <select id="traffic" onchange={on_traffic}>{ for TRAFFICS.iter().map(traffic) }</select>
+                        <select id="traffic" onchange={on_traffic}>
+                            { for TRAFFICS.iter().map(traffic) }
+                        </select>
                     </label>
                     <button type="button" id="cut" title="Split network (X)" onclick={on_split}>
                         { "Split network" }
                     </button>
+                    { props.children.clone() }
                 </div>
             </details>
         </div>

@@ -26,9 +26,8 @@ pub struct Props {
     pub is_cutting: UseStateHandle<bool>,
     /// The node whose beliefs the stage shows.
     pub seen_by: Option<u16>,
-    /// Whether a link is cut or slow, and whether messages are dropped.
-    pub is_cut: bool,
-    pub is_dropping: bool,
+    /// Further buttons of the corner.
+    pub children: Html,
 }
 
 /// A drag shorter than this draws nothing.
@@ -75,10 +74,6 @@ pub fn Tools(props: &Props) -> Html {
             });
         })
     };
-    let heal = |line: &'static str| {
-        let asker = asker.clone();
-        Callback::from(move |_: MouseEvent| asker.act(Ask::Do { line: line.to_owned() }))
-    };
     let onclick = {
         let toggle = toggle.clone();
         Callback::from(move |_: MouseEvent| toggle.emit(false))
@@ -104,14 +99,7 @@ pub fn Tools(props: &Props) -> Html {
                         { format!("As {port} sees it. Show reality") }
                     </button>
                 }
-                if props.is_cut {
-                    <button type="button" id="heal" onclick={heal("$ heal")}
-                        title="End all cuts and delays">{ "Repair network" }</button>
-                }
-                if props.is_dropping {
-                    <button type="button" id="undrop" onclick={heal("$ drop none")}
-                        title="Stop dropping messages">{ "Stop dropping" }</button>
-                }
+                { props.children.clone() }
             </div>
         </div>
     }

@@ -266,7 +266,8 @@ fn Prompt(props: &PromptProps) -> Html {
                         <span>{ &screen.typed }</span>{ hint.clone() }
                     </span>
                     <input type="text" id="terminal-line" ref={props.field.clone()}
-                        value={screen.typed.clone()} oninput={on_text} onkeydown={on_key} onpaste={on_paste}
+                        value={screen.typed.clone()} oninput={on_text} onkeydown={on_key}
+                        onpaste={on_paste}
                         aria-describedby="terminal-hint"
                         aria-invalid={screen.mistake.is_some().to_string()}
                         autocapitalize="off" autocomplete="off" autocorrect="off"

@@ -14,8 +14,8 @@ use crate::lab::Answer;
 /// So many lines stay.
 const LINES_MAX: usize = 1_000;
 
-const NO_CONNECTION: &str = "(hint) This node does not answer. Choose another one in the list above, \
-                             or start the line with its port, as in: 7000> PING";
+const NO_CONNECTION: &str = "(hint) This node does not answer. Choose another one in the list \
+                             above, or start the line with its port, as in: 7000> PING";
 
 /// A line on the screen.
 #[derive(Clone, Debug, PartialEq)]

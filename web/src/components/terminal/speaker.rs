@@ -117,8 +117,9 @@ impl Speaker {
 
 /// Whether a line begins with a verb of the simulator that is no command of Redis.
 fn is_only_a_verb(typed: &str) -> bool {
-    let name = typed.split(' ').next().unwrap_or_default();
-    verb(name).is_some() && !is_command_too(name)
+    let words: Vec<&str> = typed.split_whitespace().take(2).collect();
+    let is_verb = words.first().is_some_and(|name| verb(name).is_some() && !is_command_too(name));
+    is_verb && command_usage(&words).is_none()
 }
 
 /// The arguments of a usage, each with its brackets.

@@ -1,5 +1,6 @@
 //! The clients layer: a card for each client, and what a node demands of its clients.
 
+use hashslot_core::view::Truth;
 use hashslot_core::view::scene::{ClientCard, ClientRole, NodeScene};
 use hashslot_core::words::SLOT_COUNT;
 use yew::prelude::*;
@@ -12,7 +13,7 @@ use super::super::text::Font;
 use super::{Sources, counted, duration};
 
 /// A client card is never narrower than this; the clients that were used longest ago give way.
-const WIDTH_MIN: [f64; 2] = [104.0, 200.0];
+const WIDTH_MIN: [f64; 2] = [104.0, 170.0];
 /// A map with more runs than this is drawn without the rest.
 const RUNS_MAX: usize = 48;
 
@@ -62,7 +63,7 @@ pub fn cards(sources: &Sources, layout: &Layout, outside: Option<u32>) -> Vec<Cl
         shown.remove(oldest);
     }
     let card = |(client, area): (&&ClientCard, Area)| {
-        let all = rows_of(client, layout);
+        let all = rows_of(sources, client, layout);
         let rows = rows::most_important(&all, layout.metrics.rows(area.height()));
         let (title, note) = heading(sources, client, outside, rows.is_empty().then(|| &all[..]));
         let lead = format!("{title}, {}.", note[0]);
@@ -96,6 +97,9 @@ fn heading(
             );
         }
         (.., Some(row)) => [&row.left, &row.short].map(|it| format!("{it} {}", row.right)),
+        (_, Some(node), _) if client.map.is_empty() && is_cut_off(sources, client) => {
+            [format!("cannot reach {node}"), "no node".to_owned()]
+        }
         (_, Some(node), _) if client.map.is_empty() => {
             [format!("connected to {node}"), format!("at {node}")]
         }
@@ -105,7 +109,7 @@ fn heading(
     (title, note)
 }
 
-fn rows_of(client: &ClientCard, layout: &Layout) -> Vec<Row> {
+fn rows_of(sources: &Sources, client: &ClientCard, layout: &Layout) -> Vec<Row> {
     let mut rows = Vec::new();
     if let ClientRole::Workload { acknowledged, lost } = client.role {
         rows.push(Row::pair(2, "writes confirmed", acknowledged.to_string()).or("writes"));
@@ -116,7 +120,7 @@ fn rows_of(client: &ClientCard, layout: &Layout) -> Vec<Row> {
     if let Some((command, waited)) = &client.waits_for {
         rows.push(
             Row::pair(0, format!("waits for {command}"), duration(*waited))
-                .or("waits")
+                .or(format!("in {}", command.split(' ').next().unwrap_or_default()))
                 .toned(Tone::Warn),
         );
     }
@@ -144,11 +148,16 @@ fn rows_of(client: &ClientCard, layout: &Layout) -> Vec<Row> {
     let listed = |rank, name: &str, all: &[String]| {
         (!all.is_empty()).then(|| Row::pair(rank, name, all.join(", ")))
     };
+    let connected = rows.len();
     rows.extend(listed(3, "watches", &client.watched));
     rows.extend(listed(3, "listens to", &client.subscriptions).map(|row| row.or("hears")));
     rows.extend(listed(3, "user", client.user.as_slice()));
     rows.extend(client.is_tracking.then(|| Row::pair(5, "tracking", "on").toned(Tone::Good)));
-    for (copy, rank) in client.copies.iter().zip([4, 6]) {
+    if is_cut_off(sources, client) {
+        rows.truncate(connected);
+    }
+    let copies = client.copies.iter().filter(|_| sources.has_caches || client.is_tracking);
+    for (copy, rank) in copies.zip([4, 6]) {
         let (class, tone, value) = match (copy.is_invalidated, copy.is_stale) {
             (true, _) => ("absent", Tone::Good, "invalidated".to_owned()),
             (false, true) => ("stale", Tone::Warn, format!("{} old", copy.value)),
@@ -157,6 +166,12 @@ fn rows_of(client: &ClientCard, layout: &Layout) -> Vec<Row> {
         rows.push(Row::new(Kind::Key(class), rank, copy.key.clone(), value).toned(tone));
     }
     rows
+}
+
+/// Whether the client's node is stopped or does not exist, so that it has no connection.
+fn is_cut_off(sources: &Sources, client: &ClientCard) -> bool {
+    let is_gone = |port| sources.node(port).is_none_or(|node| node.truth == Truth::Gone);
+    sources.stage.seen_by.is_none() && client.node.is_some_and(is_gone)
 }
 
 impl Client {

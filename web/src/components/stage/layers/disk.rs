@@ -14,6 +14,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
         return Vec::new();
     }
     let contents = |file: &File| match (&file.sample, file.keys) {
+        _ if sources.cover_of(node.port).is_some() => "hidden".to_owned(),
         (Some((key, value)), 1) if !sources.is_narrow => format!("{key} {value}"),
         (_, 0) => "empty".to_owned(),
         (_, keys) => counted(keys, "key"),

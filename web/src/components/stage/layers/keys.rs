@@ -1,10 +1,15 @@
 //! The keys layer: chips with a value and a time to live, and open slots.
 
-use hashslot_core::view::scene::{KeyChip, KeyState, NodeScene};
-use hashslot_core::view::{NodeOnStage, RoleOnStage, Truth};
+use hashslot_core::view::scene::{KeyChip, KeyState, Link, NodeScene};
+use hashslot_core::view::{NodeOnStage, Truth};
+
+use hashslot_core::words::Layer;
 
 use super::super::rows::{Kind, Row, Tone};
 use super::{Sources, counted, duration};
+
+/// A longer value gives its room to the time to live.
+const VALUE_WITH_TTL_MAX: usize = 9;
 
 pub fn open_slots(scene: &NodeScene) -> impl Iterator<Item = Row> + '_ {
     scene.keys.open.iter().map(|open| {
@@ -20,25 +25,27 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     if node.truth == Truth::Gone {
         return Vec::new();
     }
-    let cover =
-        sources.cover.filter(|cover| cover.port == node.port && node.role != RoleOnStage::Sentinel);
-    let covered = |name: &str| Row::new(Kind::Key("covered"), 3, name, "?").toned(Tone::Own);
+    let cover = sources.cover_of(node.port);
+    let covered = |name: &str| Row::new(Kind::Key("covered"), 3, name, "hidden").toned(Tone::Own);
     if cover.is_some_and(|cover| cover.keys.is_empty()) {
         return vec![covered("keys")];
     }
     let hidden = cover.map_or(&[][..], |cover| &cover.keys);
+    let is_shown = |chip: &&KeyChip| {
+        !hidden.contains(&chip.name) && (sources.cover.is_none() || chip.state != KeyState::Lost)
+    };
     let mut chips: Vec<(usize, &KeyChip)> =
-        scene.keys.chips.iter().filter(|chip| !hidden.contains(&chip.name)).enumerate().collect();
+        scene.keys.chips.iter().filter(is_shown).enumerate().collect();
     chips.sort_by_key(|(_, chip)| chip.order);
     let mut rows: Vec<Row> = hidden.iter().map(|name| covered(name)).collect();
-    rows.extend(chips.iter().map(|&(place, it)| chip(sources, it, place as u8)));
+    rows.extend(chips.iter().map(|&(place, it)| chip(sources, scene, it, place as u8)));
     let is_stored = |chip: &&KeyChip| matches!(chip.state, KeyState::Present | KeyState::Stale);
     let count = scene.keys.count;
     if cover.is_none()
         && (count > 3 || count > scene.keys.chips.iter().filter(is_stored).count() as u64)
     {
         rows.push(
-            Row::pair(14, format!("{} in all", counted(count, "key")), "")
+            Row::pair(11, format!("{} in all", counted(count, "key")), "")
                 .or(counted(count, "key")),
         );
     }
@@ -46,13 +53,23 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
 }
 
 /// `place` is 0 for the most relevant key.
-fn chip(sources: &Sources, chip: &KeyChip, place: u8) -> Row {
+fn chip(sources: &Sources, scene: &NodeScene, chip: &KeyChip, place: u8) -> Row {
     let is_used = sources.scene.focus.iter().any(|key| key.name == chip.name);
-    let ttl = chip.ttl.map_or(String::new(), |ttl| format!(" {} left", duration(ttl)));
+    let value = match chip.ttl {
+        Some(ttl) if chip.value.len() > VALUE_WITH_TTL_MAX => format!("{} left", duration(ttl)),
+        Some(ttl) => format!("{}, {} left", chip.value, duration(ttl)),
+        None if sources.layers.has(Layer::Memory) && chip.value.contains(" of ") => {
+            chip.encoding.clone()
+        }
+        None => chip.value.clone(),
+    };
+    let is_linked = matches!(scene.replication.link, Some(Link::Up { .. }));
     let (class, tone, value) = match chip.state {
-        KeyState::Present if is_used => ("used", Tone::Plain, format!("{}{ttl}", chip.value)),
-        KeyState::Present => ("", Tone::Plain, format!("{}{ttl}", chip.value)),
-        KeyState::Stale => ("stale", Tone::Warn, format!("{} old", chip.value)),
+        KeyState::Present => (if is_used { "used" } else { "" }, Tone::Plain, value),
+        KeyState::Stale if is_linked => ("stale", Tone::Warn, format!("{} old", chip.value)),
+        // Without a link, the replica's copy may be the newer one.
+        KeyState::Stale => ("stale", Tone::Warn, format!("{} differs", chip.value)),
+        KeyState::Stranded => ("stale", Tone::Bad, format!("{} only here", chip.value)),
         KeyState::Moved => ("absent", Tone::Own, "moved".to_owned()),
         KeyState::Deleted => ("absent", Tone::Own, "deleted".to_owned()),
         KeyState::Expired => ("absent", Tone::Warn, "expired".to_owned()),
@@ -60,7 +77,7 @@ fn chip(sources: &Sources, chip: &KeyChip, place: u8) -> Row {
         KeyState::Lost => ("absent lost", Tone::Bad, format!("{} lost", chip.value)),
     };
     let rank = match chip.state {
-        KeyState::Lost | KeyState::Evicted => 5,
+        KeyState::Lost | KeyState::Stranded | KeyState::Evicted => 5,
         _ if is_used => 4,
         _ => 10 + 2 * place,
     };

@@ -4,13 +4,20 @@
 use hashslot_core::view::scene::NodeScene;
 use hashslot_core::view::{NodeOnStage, Truth};
 
+use hashslot_core::words::Layer;
+
 use super::super::rows::{Row, Tone};
-use super::{Sources, duration};
+use super::{Sources, counted, duration};
 
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let all = &sources.stage.nodes;
-    let is_complete = |it: &NodeScene| it.opinions.knows.len() + 1 >= all.len();
-    if sources.stage.ring.is_empty() || node.truth == Truth::Gone || is_complete(scene) {
+    // Where membership is the subject, a complete table is worth saying too.
+    let is_subject = !sources.layers.has(Layer::Opinions) && !sources.layers.has(Layer::Channels);
+    let is_complete = scene.opinions.knows.len() + 1 >= all.len();
+    if sources.stage.ring.is_empty()
+        || node.truth == Truth::Gone
+        || is_complete && (!is_subject || all.len() == 1)
+    {
         return Vec::new();
     }
     let knows = &scene.opinions.knows;
@@ -24,10 +31,16 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
                 .toned(Tone::Warn)
         }
         (_, 0) => Row::tag(6, Tone::Warn, "knows no other node").or("alone"),
+        (_, count) if is_complete => {
+            Row::pair(15, "knows all", counted(count as u64, "other")).or("knows")
+        }
         (_, count) if count <= unknown.len() => {
             Row::pair(15, "knows only", listed(knows)).or("knows")
         }
         _ => Row::pair(15, "does not know", listed(&unknown)).or("unknown:"),
     };
-    vec![row]
+    let has_epoch = is_subject && !is_complete && node.config_epoch > 0;
+    let epoch =
+        has_epoch.then(|| Row::pair(16, "config epoch", node.config_epoch.to_string()).or("epoch"));
+    [row].into_iter().chain(epoch).collect()
 }

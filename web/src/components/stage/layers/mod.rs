@@ -1,7 +1,8 @@
 //! The layers: each turns its view of the core into the rows of a card.
 //!
 //! A layer is quiet about what is normal. Ranks decide which rows stay on a full card: 0 to 9 for
-//! what is happening now, 10 to 19 for the keys and gauges of the lesson, 20 and above for the rest.
+//! what is happening now, 10 to 19 for the keys and gauges of the lesson, 20 and above for the
+//! rest.
 
 mod channels;
 pub mod clients;
@@ -33,6 +34,8 @@ pub struct Sources<'a> {
     pub sights: &'a [Sight],
     /// Whether replication links have no room for a label.
     pub is_narrow: bool,
+    /// Whether the lesson is about the local caches of clients.
+    pub has_caches: bool,
 }
 
 impl Sources<'_> {
@@ -57,7 +60,7 @@ impl Sources<'_> {
                 Layer::Clients => clients::access(scene),
                 Layer::Messages => messages::rows(self, node, scene),
                 Layer::Opinions => opinions::rows(self, node, scene),
-                Layer::Replication => replication::rows(node, scene),
+                Layer::Replication => replication::rows(self, node, scene),
                 Layer::Disk => disk::rows(self, node, scene),
                 Layer::Memory => memory::rows(self, node, scene),
                 Layer::Channels => channels::rows(node, scene),
@@ -77,6 +80,11 @@ impl Sources<'_> {
 
     pub fn name_of(&self, actor: &str) -> Option<String> {
         self.staging.name_of(actor).map(str::to_owned)
+    }
+
+    /// The cover of an open prediction, if it hides keys of this node.
+    pub fn cover_of(&self, port: u16) -> Option<&Cover> {
+        self.cover.filter(|cover| cover.ports.contains(&port))
     }
 
     pub fn is_marked(&self, port: u16) -> bool {

@@ -47,7 +47,8 @@ pub fn state(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
             master.map(|it| Row::pair(8, "watches the master", it.port.to_string()).or("master")),
         );
     }
-    if node.health == Health::Fail && !node.slots.is_empty() {
+    let is_hidden = sources.cover.is_some_and(|cover| cover.hides_health);
+    if node.health == Health::Fail && !node.slots.is_empty() && !is_hidden {
         rows.push(Row::pair(7, "refuses keys: cluster is", "down").or("cluster").toned(Tone::Bad));
     }
     rows
@@ -76,8 +77,13 @@ fn verdict(sources: &Sources, node: &NodeOnStage) -> Option<Row> {
     let who = if sources.stage.ring.is_empty() { "Sentinels" } else { "masters" };
     let text = match (sources.stage.seen_by, agree) {
         (Some(viewer), _) => format!("{name}, says {viewer}"),
-        (None, 0) => format!("{name}, says {}", worst.by),
-        (None, 1) => format!("{name}: only 1 of {} {who}", voters.len()),
+        // The masters of today are not those that agreed.
+        _ if tone == Tone::Bad && !voters.contains(&node.port) && who == "masters" => {
+            format!("marked as {name}")
+        }
+        (None, 0) if tone == Tone::Warn => format!("suspected by {}", worst.by),
+        (None, 1) if tone == Tone::Warn => format!("suspected by 1 of {} {who}", voters.len()),
+        (None, 0 | 1) => format!("marked as {name}"),
         (None, _) => format!("{name}: {agree} of {} {who} agree", voters.len()),
     };
     Some(Row::tag(0, tone, text).or(name))
@@ -116,7 +122,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     if let Some((port, waited)) =
         opinions.awaits.filter(|it| matters(it.0) && !sources.stage.ring.is_empty())
     {
-        let timeout = hashslot_core::words::Span::from_millis(sources.stage.node_timeout_ms);
+        let timeout = hashslot_core::words::Span::from_millis(opinions.timeout_ms);
         let times = match sources.is_narrow {
             true => duration(waited),
             false => format!("{} of {}", duration(waited), duration(timeout)),
@@ -169,7 +175,11 @@ fn candidacy(candidacy: Candidacy) -> Vec<Row> {
         Candidacy::Asking { epoch, votes, needed } => {
             let title =
                 Row::tag(2, Tone::Own, format!("Candidate in epoch {epoch}")).or("Candidate");
-            [title].into_iter().chain((needed > 0).then(|| tally(votes, needed))).collect()
+            (needed == 0 || votes < needed)
+                .then_some(title)
+                .into_iter()
+                .chain((needed > 0).then(|| tally(votes, needed)))
+                .collect()
         }
         Candidacy::Won { epoch, votes, .. } => {
             vec![

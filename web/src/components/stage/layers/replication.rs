@@ -15,10 +15,10 @@ pub fn link_state(sources: &Sources, node: &NodeOnStage) -> Option<(String, Tone
         sources.stage.faults.iter().any(|it| it.is_cut && (it.from, it.to) == (master, node.port));
     let is_cut = is_cut && sources.stage.seen_by.is_none();
     // The lag would tell what the covered key holds.
-    let is_covered = sources.cover.is_some_and(|cover| cover.port == node.port);
+    let is_covered = sources.cover_of(node.port).is_some();
     let (text, tone) = match (replication.link?, replication.resync) {
         _ if node.truth == Truth::Gone => ("link down".to_owned(), Tone::Bad),
-        _ if is_covered => ("?".to_owned(), Tone::Plain),
+        _ if is_covered => ("hidden".to_owned(), Tone::Plain),
         (Link::Down, _) => ("link down".to_owned(), Tone::Bad),
         (Link::Syncing, _) => ("waits for a full copy".to_owned(), Tone::Warn),
         (Link::Up { writes: None }, _) => ("far behind".to_owned(), Tone::Warn),
@@ -40,9 +40,8 @@ pub fn state(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Ro
     if node.truth == Truth::Gone {
         return Vec::new();
     }
-    let paused = scene
-        .replication
-        .are_writes_paused
+    let is_hidden = sources.cover.is_some_and(|cover| cover.hides_pause);
+    let paused = (scene.replication.are_writes_paused && !is_hidden)
         .then(|| Row::tag(1, Tone::Warn, "writes are paused").or("writes wait"));
     let link =
         link_state(sources, node).filter(|(_, tone)| sources.is_narrow && *tone != Tone::Plain);
@@ -58,15 +57,15 @@ pub fn state(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Ro
     paused.into_iter().chain(link).collect()
 }
 
-pub fn rows(node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
+pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     // An idle shard only counts pings.
     if node.truth == Truth::Gone || scene.keys.count == 0 {
         return Vec::new();
     }
     let (used, size) = scene.replication.backlog;
     let offset = Row::pair(13, "offset", scene.replication.offset.to_string());
-    let backlog =
-        Row::gauge(17, "backlog", format!("{} of {}", bytes(used), bytes(size)), (used, size));
+    let limit = if sources.is_narrow { String::new() } else { format!(" of {}", bytes(size)) };
+    let backlog = Row::gauge(17, "backlog", bytes(used) + &limit, (used, size));
     [offset]
         .into_iter()
         .chain((node.role == RoleOnStage::Master && used > 0).then_some(backlog))

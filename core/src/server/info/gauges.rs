@@ -2,11 +2,11 @@
 
 use bytes::Bytes;
 
-use super::memory::Figures;
-use super::process::stats::Stat;
-use super::replication::backlog;
-use super::{Held, Server, pubsub};
 use crate::data::{self, Keyspace};
+use crate::server::memory::Figures;
+use crate::server::process::stats::Stat;
+use crate::server::replication::backlog;
+use crate::server::{Held, Server, pubsub};
 
 /// What INFO, PUBSUB and ACL USERS would report.
 #[derive(Clone, Debug)]
@@ -30,32 +30,35 @@ pub struct Gauges {
 /// A longer part of the backlog is not decoded to count its writes.
 const COUNTED_BYTES_MAX: u64 = 64 << 10;
 
-impl Server {
-    pub fn gauges(&self) -> Gauges {
+impl Gauges {
+    pub(crate) fn of(server: &Server) -> Gauges {
         let kinds = [pubsub::Kind::Channel, pubsub::Kind::Pattern, pubsub::Kind::Shard];
         let channels = kinds.into_iter().flat_map(|kind| {
-            self.pubsub.active(kind).map(move |name| (name.clone(), self.pubsub.count(kind, name)))
+            server
+                .pubsub
+                .active(kind)
+                .map(move |name| (name.clone(), server.pubsub.count(kind, name)))
         });
         Gauges {
-            used_memory: Figures::of(self).used(),
-            evicted_keys: self.stats.of(Stat::EvictedKeys),
-            are_writes_paused: self.pauses.holds(Held::Writes),
-            has_password: self.acl.has_password(),
-            users: self.acl.added_users().cloned().collect(),
+            used_memory: Figures::of(server).used(),
+            evicted_keys: server.stats.of(Stat::EvictedKeys),
+            are_writes_paused: server.pauses.holds(Held::Writes),
+            has_password: server.acl.has_password(),
+            users: server.acl.added_users().cloned().collect(),
             channels: channels.collect(),
-            snapshot: self.snapshot_keys(),
-            appended: self.config.append_only.is_on().then(|| self.appended().clone()),
-            backlog_bytes: self.replication.backlog_span().map_or(0, |(_, bytes)| bytes),
+            snapshot: server.snapshot_keys(),
+            appended: server.config.append_only.is_on().then(|| server.appended().clone()),
+            backlog_bytes: server.replication.backlog_span().map_or(0, |(_, bytes)| bytes),
         }
     }
 
     /// The number of write commands in the replication stream after `offset`. `None` if the backlog
     /// does not reach back that far, or if the gap is too long to count.
-    pub fn writes_after(&self, offset: u64) -> Option<u64> {
-        if self.replication.offset().checked_sub(offset)? > COUNTED_BYTES_MAX {
+    pub(crate) fn writes_after(server: &Server, offset: u64) -> Option<u64> {
+        if server.replication.offset().checked_sub(offset)? > COUNTED_BYTES_MAX {
             return None;
         }
-        let entries = backlog::entries(self.replication.backlog.as_ref()?.after(offset)?, offset);
+        let entries = backlog::entries(server.replication.backlog.as_ref()?.after(offset)?, offset);
         let is_write = |name: &Bytes| data::row(name).is_some_and(|row| row.is_write());
         Some(entries.iter().filter(|entry| entry.args.first().is_some_and(is_write)).count() as u64)
     }

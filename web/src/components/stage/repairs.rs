@@ -1,0 +1,31 @@
+//! The buttons that end the faults of the network.
+
+use hashslot_core::view::Stage;
+use yew::prelude::*;
+
+use crate::asker::Asker;
+use crate::components::header::close_menu;
+use crate::lab::Ask;
+
+/// One button for each kind of fault that is in effect.
+pub fn buttons(stage: &Stage, asker: &Asker) -> Html {
+    let repair = |line: &'static str| {
+        let asker = asker.clone();
+        move |_: MouseEvent| {
+            close_menu();
+            asker.act(Ask::Do { line: line.to_owned() });
+        }
+    };
+    html! {
+        <>
+            if stage.faults.iter().any(|it| it.is_cut || it.latency.is_some()) {
+                <button type="button" id="heal" onclick={repair("$ heal")}
+                    title="End all cuts and delays">{ "Repair network" }</button>
+            }
+            if stage.faults.iter().any(|it| !it.drops.is_empty()) {
+                <button type="button" id="undrop" onclick={repair("$ drop none")}
+                    title="Stop dropping messages">{ "Stop dropping" }</button>
+            }
+        </>
+    }
+}
