@@ -65,7 +65,7 @@ async fn barriers_are_found() {
 }
 
 /// What every screen must offer to the keyboard.
-const STOPS: [&str; 5] = ["#play", "#why", "#share", "#track", "#next-moment"];
+const STOPS: [&str; 5] = ["#play", "#why", "#share", "#track", "#next-event"];
 
 #[tokio::test]
 async fn every_stop_of_the_keyboard_is_seen() {

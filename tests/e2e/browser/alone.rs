@@ -16,7 +16,7 @@ async fn the_lab_works_offline_after_the_first_visit() {
     page.wait_for_value("return navigator.serviceWorker.controller !== null;").await;
     drop(server);
     page.reload().await;
-    page.wait_for_text("#engine", "engine").await;
+    page.find("#engine[data-ready=true]").await;
     page.wait_for_text("#primary", "SET foo 1").await;
     page.click("#primary").await;
     page.wait_for_text(".transcript .output", "OK").await;
@@ -57,7 +57,8 @@ async fn a_foreign_script_does_not_run_and_reaches_nobody() {
         return;
     };
     let server = FileServer::start().await;
-    let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
+    let page =
+        browser.open(&server.lesson("first-five-minutes"), Screen::DESKTOP, Theme::Light).await;
     page.find("#engine[data-ready=true]").await;
     let found = page.evaluate(HARM).await;
     assert_eq!(found["harmed"], json!([]), "{found}");

@@ -8,7 +8,8 @@ async fn typed_commands_of_all_kinds_work_on_the_same_keys() {
         return;
     };
     let server = FileServer::start().await;
-    let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
+    let page =
+        browser.open(&server.lesson("first-five-minutes"), Screen::DESKTOP, Theme::Light).await;
     page.find("#engine[data-ready=true]").await;
     page.press("`").await;
     for (line, output) in [

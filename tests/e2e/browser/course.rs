@@ -107,6 +107,7 @@ async fn the_root_address_opens_the_course_and_back_returns_to_it() {
     page.wait_for_text("#start", "Start").await;
     page.click("#start").await;
     page.click("#primary").await;
+    page.click(".commit[aria-disabled=false]").await;
     let last = format!("return localStorage.getItem('hashslot last') === '{FIRST_LESSON}';");
     page.wait_for_value(&last).await;
     page.evaluate("history.back(); return true;").await;

@@ -23,7 +23,10 @@ async fn assert_reported(page: &Page, error: &str) {
 async fn a_panic_in_the_worker_is_reported_and_a_reload_continues() {
     let Some(browser) = Browser::start().await else { return };
     let server = FileServer::start().await;
-    let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await.expecting_crash();
+    let page = browser
+        .open(&server.lesson("first-five-minutes"), Screen::DESKTOP, Theme::Light)
+        .await
+        .expecting_crash();
     page.wait_for_text("#primary", "SET user:1 alice").await;
     page.evaluate(CORRUPT_REQUESTS).await;
     page.evaluate("document.querySelector('#primary').click();").await;
@@ -46,7 +49,10 @@ async fn a_panic_on_the_page_and_a_worker_that_cannot_start_are_reported() {
         ("throw new Error('<b>out of slots</b>')", "<b>out of slots</b>"),
     ] {
         let server = FileServer::start_with("worker.js", worker).await;
-        let page = browser.open(&server.url, Screen::PHONE, Theme::Dark).await.expecting_crash();
+        let page = browser
+            .open(&server.lesson("first-five-minutes"), Screen::PHONE, Theme::Dark)
+            .await
+            .expecting_crash();
         assert_reported(&page, error).await;
         page.assert_fits().await;
     }

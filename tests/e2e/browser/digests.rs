@@ -17,7 +17,8 @@ const LOAD: &str = "
 async fn the_page_plays_the_same_runs_as_the_program() {
     let Some(browser) = Browser::start().await else { return };
     let server = CommandServer::start();
-    let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
+    let page =
+        browser.open(&server.lesson("first-five-minutes"), Screen::DESKTOP, Theme::Light).await;
     page.find("#engine[data-ready=true]").await;
     let load =
         async |saved: &str| page.evaluate(&format!("const saved = {}; {LOAD}", json!(saved))).await;

@@ -18,7 +18,7 @@ async fn the_lab_runs_in_a_sandbox_or_says_what_it_needs() {
         return;
     };
     let server = CommandServer::start();
-    let outer = embedder(&server.url);
+    let outer = embedder(&server.lesson("first-five-minutes"));
     let page = browser.open(&outer.url, Screen::DESKTOP, Theme::Light).await;
     page.enter_frame("iframe").await;
     assert_eq!(page.evaluate("return origin;").await, json!("null"));
@@ -40,7 +40,7 @@ async fn a_link_can_be_copied_on_a_page_of_another_machine() {
         return;
     };
     let server = FileServer::start().await;
-    let url = server.url.replace("127.0.0.1", HOST);
+    let url = server.lesson("redirects").replace("127.0.0.1", HOST);
     let page = browser.open(&url, Screen::DESKTOP, Theme::Light).await;
     page.find("#engine[data-ready=true]").await;
     assert_eq!(page.evaluate("return isSecureContext;").await, json!(false));
@@ -61,12 +61,14 @@ async fn a_link_can_be_copied_on_a_page_of_another_machine() {
     page.press("`").await;
     page.find("#terminal-line").await;
     page.paste().await;
+    let url = server.url.replace("127.0.0.1", HOST);
     let pasted =
         format!("return document.querySelector('#terminal-line').value.startsWith('{url}#lab=');");
     page.wait_for_value(&pasted).await;
 
     // On this machine's own address, the sheet says for whom the link is.
-    let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
+    let page =
+        browser.open(&server.lesson("first-five-minutes"), Screen::DESKTOP, Theme::Light).await;
     page.find("#engine[data-ready=true]").await;
     page.click("#share").await;
     page.wait_for_text("#link-is-local", "works on this computer only").await;

@@ -10,6 +10,12 @@ const CLEAR: &str = "\u{e009}l\u{e000}";
 async fn does(page: &Page, line: &str) {
     page.enter("#terminal-line", &format!("{line}{ENTER}")).await;
     page.wait_for_text("#terminal-log", line).await;
+    let play = "return (async () => {
+        await manualClock.settle();
+        const play = document.querySelector('#play');
+        while (play.ariaLabel.startsWith('Pause')) await manualClock.tick();
+    })();";
+    page.evaluate(play).await;
 }
 
 #[tokio::test]
@@ -22,6 +28,8 @@ async fn a_goal_is_reached_in_the_terminal_and_its_solution_can_be_watched() {
     twin.play_until(|shown| matches!(shown.lesson.ask, RunnerAsk::Goal { .. }));
     let address = format!("{}#{}", server.url, twin.link());
     let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
+
+    page.use_manual_clock().await;
 
     // The way to the terminal has the focus.
     page.wait_for_text(".goal .spent", "0 of 2 faults used").await;
@@ -36,12 +44,21 @@ async fn a_goal_is_reached_in_the_terminal_and_its_solution_can_be_watched() {
     page.enter(".goal .hint", ENTER).await;
     page.wait_for_text(".goal .hints", "which nodes can vote").await;
     page.screenshot("goal").await;
+    let (goal, terminal) = (page.box_of(".goal").await, page.box_of("#terminal").await);
+    assert!(goal[0] + goal[2] <= terminal[0], "the terminal leaves the goal in view");
+
+    // This cut does not stop the election.
+    does(&page, "$ run 5s").await;
+    page.wait_for_text(".goal .setback", "did not last").await;
+
     page.enter(".goal .again", ENTER).await;
     page.wait_for_text(".goal .spent", "0 of 2 faults used").await;
 
     does(&page, "$ cut 7002 <-> 7004").await;
     page.wait_for_text(".goal .spent", "1 of 2 faults used").await;
-    does(&page, "$ run 30s").await;
+    does(&page, "$ run 12s").await;
+    page.wait_for_text(".goal .lasted", "12 s of 30 s").await;
+    does(&page, "$ run 18s").await;
     page.wait_for_text(".goal .verdict", "Goal reached with 1 fault").await;
     page.find(".goal [aria-label='3 of 3 stars']").await;
 

@@ -13,6 +13,7 @@ async fn the_first_lesson_is_played_on_an_installed_program() {
     let installed = std::env::var("HASHSLOT_URL").ok();
     let server = installed.is_none().then(CommandServer::start);
     let url = installed.or(server.as_ref().map(|server| server.url.clone())).unwrap_or_default();
-    let page = browser.open(&url, Hand::Mouse.screen(), Theme::Light).await;
+    let page =
+        browser.open(&format!("{url}#lesson={LESSON}"), Hand::Mouse.screen(), Theme::Light).await;
     play_lesson(&page, LESSON, Hand::Mouse).await;
 }

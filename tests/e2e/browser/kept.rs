@@ -13,9 +13,8 @@ const KEPT: &str = "return caches.keys()
     .then((names) => Promise.all(names.map((name) =>
         caches.open(name).then((cache) => cache.keys()))))
     .then((found) => found.flat().map((it) => new URL(it.url).pathname).sort());";
-/// What the site has for others than the page: the helper itself, and where other labs are; and
-/// what is kept only once a page has needed it.
-const NOT_KEPT: [&str; 4] = ["sw.js", "worlds.json", "lessons.html", "lessons.js"];
+/// What the site has for others than the page: the helper itself, and where other labs are.
+const NOT_KEPT: [&str; 2] = ["sw.js", "worlds.json"];
 
 /// The addresses at which a build keeps its files, the texts of lessons among them.
 fn kept(build: &Build) -> Vec<String> {

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 const STAGE: &str = "
     return [...document.querySelectorAll('#stage .node')].map((node) => ({
         port: node.dataset.port, truth: node.dataset.truth, role: node.dataset.role,
-        opinions: [...node.querySelectorAll('.opinion')].map((mark) => mark.dataset.opinion),
+        pfail: node.dataset.pfail, fail: node.dataset.fail,
     }));";
 
 /// What is to be done next, once the last answer has come: the end, a question, or the text of
@@ -15,8 +15,9 @@ const STAGE: &str = "
 const NEXT: &str = "
     if (document.querySelector('#the-end')) return 'end';
     const primary = document.querySelector('#primary');
-    if (!primary) return null;
-    const block = primary.closest('.lesson-block').dataset.block;
+    if (primary?.matches('.skip')) primary.click();
+    if (!primary || primary.matches('.skip')) return null;
+    const block = document.querySelector('.lesson-block:last-child').dataset.block;
     const is_input = primary.matches('input');
     const kind = primary.closest('.quiz') ? 'quiz' : 'predict';
     const text = is_input ? kind : primary.innerText.trim().replace(/\\s+/g, ' ');
@@ -42,7 +43,9 @@ async fn choose(page: &Page, option: u32) {
     let input = format!(".lesson-block:last-of-type .option:nth-of-type({option}) input");
     page.click(&input).await;
     page.click("button.commit").await;
-    page.find(".lesson-block:last-of-type .verdict").await;
+    let has_verdict = "document.querySelector('#primary.skip')?.click();
+        return !!document.querySelector('.lesson-block:last-of-type .verdict');";
+    page.wait_for_value(has_verdict).await;
 }
 
 async fn node(page: &Page, port: &str) -> Value {
@@ -93,30 +96,32 @@ async fn a_lesson_is_played_from_its_first_word_to_its_last() {
     play_until(&page, "$ kill 7001").await;
     press_primary(&page).await;
     page.wait_for_text("#clock", "since kill 7001").await;
-    to_present(&page).await;
+    next(&page).await;
     let killed = node(&page, "7001").await;
     assert_eq!(killed["truth"], "gone", "{killed}");
-    let fine = json!(["ok", "ok", "ok", "ok", "ok"]);
-    assert_eq!(killed["opinions"], fine, "nobody believes yet that a killed node has failed");
+    let flags = [&killed["pfail"], &killed["fail"]];
+    assert_eq!(flags, [&json!(""); 2], "nobody believes yet that a killed node has failed");
 
     // A wrong prediction, and the run in which it would have been right.
     play_until(&page, "predict").await;
     choose(&page, 3).await;
-    page.wait_for_text(".verdict", "No. The run printed:").await;
+    page.wait_for_text(".verdict", "No. Redis answered:").await;
     page.click("button.what-if").await;
     page.wait_for_text(".counter", "run until 7000 sees 7001 fail").await;
     page.wait_for_text(".counter", "Then your answer is right:").await;
 
     play_until(&page, "$ run until 7000 sees 7001 fail").await;
-    let opinions = node(&page, "7001").await["opinions"].to_string();
-    assert!(opinions.contains("pfail"), "{opinions}");
-    assert!(!opinions.contains("\"fail\""), "no quorum yet: {opinions}");
     press_primary(&page).await;
-    page.wait_for_text("#says", "marks 7001 as FAIL").await;
-    let opinions = node(&page, "7001").await["opinions"].to_string();
-    assert!(opinions.contains("\"fail\""), "who says FAIL holds it: {opinions}");
+    next(&page).await;
+    assert!(node(&page, "7001").await["fail"].to_string().contains("7000"));
+    page.click("#track [data-label=PFAIL] .reach").await;
+    page.wait_for_text("#says", "marks 7001 as PFAIL").await;
+    let suspected = node(&page, "7001").await;
+    assert!(suspected["pfail"] != "" && suspected["fail"] == "", "no quorum yet: {suspected}");
 
-    play_until(&page, "$ run until settled").await;
+    play_until(&page, "$ run until 7004 is master").await;
+    press_primary(&page).await;
+    next(&page).await;
     assert_eq!(node(&page, "7004").await["role"], "master");
     back_and_forth(&page).await;
     ask_why(&page).await;
@@ -129,7 +134,7 @@ async fn a_lesson_is_played_from_its_first_word_to_its_last() {
 
 /// From the promotion back to the silence and forth again: the stage follows.
 async fn back_and_forth(page: &Page) {
-    page.click("#previous-moment").await;
+    page.click("#previous-event").await;
     page.find("#play[aria-label^=Play][aria-disabled=false]").await;
     page.evaluate("document.activeElement.blur(); return true;").await;
     for _ in 0..20 {
@@ -153,7 +158,7 @@ async fn back_and_forth(page: &Page) {
 
 /// From the promotion to its cause.
 async fn ask_why(page: &Page) {
-    page.click("[data-letter=M]").await;
+    page.click("[data-label='new master'] .reach").await;
     page.wait_for_text("#says", "7004 is now master").await;
     page.click("#why").await;
     page.wait_for_text("#because", "because").await;
@@ -172,11 +177,9 @@ async fn a_lesson_is_played_by_the_keyboard_on_a_phone() {
     let server = FileServer::start().await;
     let address = format!("{}#lesson=a-master-dies", server.url);
     let page = browser.open(&address, Screen::PHONE, Theme::Dark).await;
-    for wanted in ["SET user:1 alice", "SET hello world", "$ run until 7004", "$ run 1s"] {
-        page.wait_for_text("#primary", wanted).await;
-        next(&page).await;
-        page.find("#primary:focus").await;
-        page.evaluate(DONE).await;
+    page.use_manual_clock().await;
+    for wanted in ["SET user:1 alice", "Skip ahead"] {
+        page.wait_for_text("#primary:focus", wanted).await;
         page.press("\u{e007}").await;
     }
     page.wait_for_text("#primary", "$ kill 7001").await;

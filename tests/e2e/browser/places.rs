@@ -5,6 +5,8 @@ use serde_json::json;
 
 use super::lesson::play_until;
 
+const PFAIL: &str = "$ run until 7000 sees 7001 pfail";
+
 /// The lesson "A master dies", just opened.
 async fn opened(screen: Screen) -> Option<(Browser, FileServer, Page)> {
     let browser = Browser::start().await?;
@@ -23,20 +25,20 @@ async fn go_to(page: &Page, hash: &str) {
 #[tokio::test]
 async fn who_looks_at_a_shared_lab_keeps_the_own_place() {
     let Some((_browser, _server, page)) = opened(Screen::DESKTOP).await else { return };
-    play_until(&page, "SET hello world").await;
-    let shared = page.progress_at("a-master-dies", "SET hello world").await;
+    play_until(&page, "$ kill 7001").await;
+    let shared = page.progress_at("a-master-dies", "$ kill 7001").await;
     let (_, link) = shared.split_once(' ').expect("whether it is done, and a link");
-    play_until(&page, "$ run until 7004").await;
-    let own = page.progress_at("a-master-dies", "$ run until 7004").await;
+    play_until(&page, PFAIL).await;
+    let own = page.progress_at("a-master-dies", PFAIL).await;
 
     // As if somebody had sent the link.
     go_to(&page, link).await;
     page.wait_for_text(".visit", "Your own place in this lesson is kept").await;
-    play_until(&page, "$ kill 7001").await;
-    assert_eq!(page.progress_at("a-master-dies", "$ run until 7004").await, own);
+    play_until(&page, "$ run until 7004 is master").await;
+    assert_eq!(page.progress_at("a-master-dies", PFAIL).await, own);
 
     go_to(&page, "lesson=a-master-dies").await;
-    page.wait_for_text("#primary", "$ run until 7004").await;
+    page.wait_for_text("#primary", PFAIL).await;
     page.assert_clean().await;
 }
 
@@ -49,9 +51,8 @@ async fn the_page_is_called_after_its_lesson_and_says_when_it_shows_the_past() {
 
     page.evaluate("document.activeElement?.blur(); return true;").await;
     page.press("<").await;
-    page.wait_for_text(".behind", "the run is already at").await;
-    page.click(".behind button").await;
-    page.wait_for_value("return document.querySelector('.behind') === null;").await;
+    page.click("#to-present").await;
+    page.wait_for_value("return document.querySelector('#to-present') === null;").await;
     page.assert_clean().await;
 }
 

@@ -7,7 +7,8 @@ use serde_json::json;
 /// A lesson that does not come with the program.
 const OWN: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: Own & <b>mine</b>\nabout: Mine.\n\
     minutes: 1\nmisconception: \"None.\"\ncluster: { masters: 3, replicas: 0 }\n---\n\n\
-    # Mine\n\n```lab\n> SET foo 1\nOK\n> SET bar 2\nOK\n> GET foo\n\"1\"\n```\n";
+    # Mine\n\n```lab\n> SET foo 1\nOK\n```\n\n```lab\n> SET bar 2\nOK\n```\n\n\
+    ```lab\n> GET foo\n\"1\"\n```\n";
 
 async fn opened(browser: &Browser, address: &str) -> Page {
     browser.open(address, Screen::DESKTOP, Theme::Light).await
@@ -44,9 +45,9 @@ async fn a_lesson_of_ones_own_goes_on_where_it_was_left() {
     page.wait_for_text("#primary", "SET bar 2").await;
     page.wait_for_text(".top .lesson-title", "Own & <b>mine</b>").await;
 
-    // Another day, without an address; from the menu; and by its file.
+    // Another day, by "Continue"; from the menu; and by its file.
     page.go("about:blank").await;
-    page.go(&server.url).await;
+    page.go(&format!("{}#page", server.url)).await;
     page.wait_for_text("#primary", "SET bar 2").await;
     page.click("#lessons summary").await;
     page.click("#lessons a[href='#lesson=redirects']").await;
@@ -193,7 +194,7 @@ async fn what_the_released_page_kept_opens_whole() {
     for (key, value) in RELEASED {
         page.evaluate(&format!("localStorage.setItem({}, {});", json!(key), json!(value))).await;
     }
-    page.go(&server.url).await;
+    page.go(&format!("{}#page", server.url)).await;
     page.wait_for_text(".transcript .prompt", "SET user:1 alice").await;
     page.wait_for_text("#primary", "$ run 1s").await;
     page.click("#lessons summary").await;

@@ -31,7 +31,7 @@ const QUESTIONS: [Question; 20] = [
     },
     Question {
         asked: "Why did 7004 win?",
-        actions: &[Click("#track [data-letter=M]"), Click("#why")],
+        actions: &[Click("#track [data-label='new master'] .reach"), Click("#why")],
         answer: ("#because", "wins the election"),
     },
     Question {
@@ -50,7 +50,11 @@ const QUESTIONS: [Question; 20] = [
     },
     Question {
         asked: "What did 7000 know at that moment?",
-        actions: &[Click("#track [data-letter='?']"), Choose("#seen-by", "7000")],
+        actions: &[
+            Click("#track [data-label=PFAIL] .reach"),
+            Click("#view summary"),
+            Choose("#seen-by", "7000"),
+        ],
         answer: (".stage .caption", "7000"),
     },
     Question {
@@ -65,20 +69,24 @@ const QUESTIONS: [Question; 20] = [
     },
     Question {
         asked: "How long was 7001 missing before anybody took its place?",
-        actions: &[Click("#track [data-letter=M]")],
+        actions: &[Click("#track [data-label='new master'] .reach")],
         answer: ("#clock", "since kill 7001"),
     },
     Question {
         asked: "Why does 7003 still think that 7001 is alive?",
-        actions: &[Click("#track [data-letter='?']"), Press("2"), Click("#belief-7003-7001")],
+        actions: &[
+            Click("#track [data-label=PFAIL] .reach"),
+            Press("2"),
+            Click("#belief-7003-7001"),
+        ],
         answer: (".beliefs .chosen", "7003 thinks of 7001"),
     },
     Question {
         asked: "What if 7000 had died as well?",
         actions: &[
-            Click("#track [data-letter=K]"),
+            Click("#track [data-label='kill 7001'] .reach"),
             Click(".node[data-port='7000']"),
-            ClickText("[role=menuitem]", "Kill"),
+            ClickText("[role=menuitem]", "Stop process"),
         ],
         answer: (".lanes", "kill 7000 at"),
     },

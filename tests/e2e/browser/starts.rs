@@ -13,12 +13,13 @@ const LESSON: &str = "#lesson=a-master-dies";
 
 /// Its first steps.
 async fn assert_lab_works(page: &Page) {
-    page.wait_for_text("#engine", ENGINE).await;
+    let engine = "document.querySelector('#engine')?.textContent";
+    page.wait_for_value(&format!("return {engine} === '{ENGINE}';")).await;
     page.wait_for_text(".lesson h2", "A master dies").await;
     page.wait_for_text("#primary", "SET user:1 alice").await;
     page.click("#primary").await;
+    page.wait_for_text("#says", "sends the client to 7001").await;
     page.wait_for_text(".transcript .output", "Redirected to slot [10778]").await;
-    page.wait_for_text("#says", "gets an answer: OK").await;
     page.assert_clean().await;
 }
 
@@ -83,7 +84,9 @@ async fn the_text_of_the_lesson_is_shown_before_the_simulator_is_loaded() {
     let Some(browser) = Browser::start().await else { return };
     let server = FileServer::start_without_answer_to("hashslot_bg.wasm").await;
     let page = browser.blank(Screen::DESKTOP, Theme::Light).await;
-    for (fragment, title) in [("", "First five minutes"), ("?1#lesson=redirects", "Redirects")] {
+    for (fragment, title) in
+        [("#page", "One server is too small"), ("?1#lesson=redirects", "Redirects")]
+    {
         page.command("Page.navigate", json!({ "url": format!("{}{fragment}", server.url) })).await;
         page.wait_for_text(".intro h2", title).await;
         page.wait_for_text(".boot", "Starting the simulator").await;

@@ -157,16 +157,7 @@ async fn the_harm_of_a_broken_rule_opens_from_its_link() {
 /// Runs all steps of the lesson with this title, once it is there.
 async fn play_to_end(page: &Page, title: &str) {
     page.wait_for_text(".lesson-title", title).await;
-    for done in 0.. {
-        let is_over = format!(
-            "return document.querySelectorAll('.step.done').length === {done}
-                && document.querySelector('#the-end, #primary:focus')?.id;"
-        );
-        if page.wait_for_value(&is_over).await == "the-end" {
-            return;
-        }
-        page.press(key::ENTER).await;
-    }
+    super::lesson::play_until(page, "end").await;
 }
 
 #[tokio::test]
@@ -209,23 +200,12 @@ async fn the_run_and_its_pictures_are_saved_as_files() {
         assert!(serde_json::from_str::<Value>(line).unwrap()["at_us"].is_u64());
     }
     let stage = saved(&page, "#study-export .svg", "stage.svg").await;
-    assert!(stage.contains(">7004<") && stage.contains("fill=\"rgb(79, 128, 240)\""), "{stage}");
+    assert!(stage.contains(">7004<") && stage.contains("fill=\"rgb(31, 87, 214)\""), "{stage}");
     let picture = page.download("#study-export .png", "stage.png").await;
     assert!(picture.starts_with(b"\x89PNG") && picture.len() > 50_000, "{}", picture.len());
     page.press(key::ESCAPE).await;
     page.find(".study:not([open])").await;
     page.assert_clean().await;
-}
-
-#[tokio::test]
-async fn the_stage_explains_its_signs() {
-    let Some(browser) = Browser::start().await else { return };
-    let server = FileServer::start().await;
-    let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
-    page.wait_for_text(".stage .hint", "what the other nodes think").await;
-    page.click("#signs").await;
-    page.wait_for_text("#signs-sheet", "A replica asks for a vote.").await;
-    inspect(&page, "signs").await;
 }
 
 #[tokio::test]

@@ -118,14 +118,16 @@ async fn a_lesson_with_a_picture_and_a_link_opens_however_it_comes() {
         format!("\u{feff}{PICTURE}").encode_utf16().flat_map(u16::to_le_bytes).collect();
     let marked = format!("\u{feff}{}", PICTURE.replace('\n', "\r\n")).into_bytes();
     for bytes in [utf16, marked] {
-        let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
+        let page =
+            browser.open(&server.lesson("first-five-minutes"), Screen::DESKTOP, Theme::Light).await;
         page.find("#engine[data-ready=true]").await;
         page.drop_bytes("mine.md", &bytes).await;
         page.wait_for_text(".top .lesson-title", "T\u{e9}moin").await;
         page.wait_for_value(is_drawn).await;
     }
 
-    let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
+    let page =
+        browser.open(&server.lesson("first-five-minutes"), Screen::DESKTOP, Theme::Light).await;
     page.find("#engine[data-ready=true]").await;
     page.drop_file("mine.md", PICTURE).await;
     page.wait_for_value(is_drawn).await;

@@ -27,7 +27,10 @@ async fn a_lesson_follows_its_file_and_stays_where_its_author_was() {
     page.wait_for_text("#primary", "GET hello").await;
 
     save(&source.replace("7000> GET hello", "$ kil 7000"));
-    page.wait_for_text("main.lesson", "unknown verb").await;
+    page.wait_for_text(".mistakes", "unknown verb").await;
+    page.still().await;
+    assert!(page.box_of(".mistakes .trouble").await[1] > 0.0, "the mistake is in view");
+    page.wait_for_text("#primary", "GET hello").await;
 
     save(&source);
     page.wait_for_text("#primary", "GET hello").await;

@@ -36,7 +36,7 @@ pub async fn measure(server: &CommandServer) -> Option<[Measure; 2]> {
         });
         page.command("Network.emulateNetworkConditions", line).await;
         page.command("Page.addScriptToEvaluateOnNewDocument", json!({ "source": WATCH })).await;
-        page.go(&server.url).await;
+        page.go(&format!("{}#lesson=first-five-minutes", server.url)).await;
         let times = page.wait_for_value("return window.times ?? null;").await;
         text.extend(times[0].as_f64());
         step.extend(times[1].as_f64());

@@ -29,10 +29,10 @@ fn run(cluster: &str, steps: &str) -> String {
 }
 
 const SIX: &str = "{ masters: 3, replicas: 1, node-timeout: 5s, seed: 1 }";
-const HUNDRED: &str = "{ masters: 50, replicas: 1, node-timeout: 5s, seed: 1 }";
+const THREE_HUNDRED: &str = "{ masters: 150, replicas: 1, node-timeout: 5s, seed: 1 }";
 const FAILOVERS: &str = "$ workload 20/s\n$ run 5s\n$ kill 7001\n$ run 40s\n$ restart 7001\n\
                          $ run 20s\n$ kill 7000\n$ run 60s";
-const ONE_FAILOVER: &str = "$ workload 20/s\n$ run 5s\n$ kill 7001\n$ run 100s";
+const ONE_FAILOVER: &str = "$ workload 20/s\n$ run 5s\n$ kill 7001\n$ run 15s";
 const TEN_MINUTES: &str = "$ workload 20/s\n$ run 5s\n$ kill 7001\n$ run 595s";
 
 /// The rows of this file; none where there is no browser.
@@ -46,13 +46,15 @@ pub async fn measure(server: &CommandServer) -> Option<Vec<Measure>> {
     let name = "frame at 10 times, 6 nodes, 95th";
     measures.push(Measure::new(name, frames.p95_ms, "ms", Goal::Under(20.0)));
 
+    let name = "frames a second at 10 times, 6 nodes";
+    measures.push(Measure::new(name, frames.per_second.round(), "1/s", Goal::AtLeast(60.0)));
     let longest = thousand_clicks(&page).await;
     let name = "1000 clicks on step and back, longest task";
     measures.push(Measure::new(name, longest, "ms", Goal::Under(50.0)));
 
-    let page = open(&browser, &url(run(HUNDRED, ONE_FAILOVER))).await;
-    let frames = self::frames(&page, "10 times", 10).await;
-    let name = "frames a second at 10 times, 100 nodes";
+    let page = open(&browser, &url(run(THREE_HUNDRED, ONE_FAILOVER))).await;
+    let frames = self::frames(&page, "real time", 15).await;
+    let name = "frames a second in real time, 300 nodes";
     measures.push(Measure::new(name, frames.per_second, "1/s", Goal::AtLeast(30.0)));
     drop(browser);
 
@@ -95,7 +97,10 @@ async fn frames(page: &Page, pace: &str, seconds: u32) -> Frames {
         list.selectedIndex = found;
         list.dispatchEvent(new Event('change', { bubbles: true }));
         return true;";
+    page.press("?").await;
+    page.find("#pace").await;
     page.evaluate(&choose.replace("PACE", pace)).await;
+    page.escape().await;
     page.evaluate(&PLAY.replace("SECONDS", &seconds.to_string())).await;
     for _ in 0..seconds.div_ceil(60) {
         tokio::time::sleep(std::time::Duration::from_secs(u64::from(seconds.min(60)))).await;

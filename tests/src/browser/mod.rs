@@ -6,7 +6,8 @@
 //!
 //! `served` is a cluster for real clients, and such a client; `builds` is a server whose page
 //! changes; `hand`, `keyboard` and `drop` are what a person does; `play` plays lessons with them,
-//! beside a `twin` without a browser that says what must be seen; `audit` asks axe.
+//! beside a `twin` without a browser that says what must be seen; `audit` asks axe;
+//! `inspection` checks every picture on a manual clock, also in `firefox`.
 //!
 //! A test opens a `Page`, waits until something is on it, and ends with `assert_clean`: no error
 //! in the console, no request to anybody else. Nothing sleeps for a fixed time. Everything that
@@ -20,7 +21,9 @@ mod builds;
 mod chromium;
 mod download;
 mod drop;
+mod firefox;
 mod hand;
+mod inspection;
 mod keyboard;
 mod large;
 mod missing;
@@ -40,6 +43,7 @@ use std::path::PathBuf;
 pub(crate) use crate::binary::root;
 pub use builds::{Build, BuildServer};
 pub use chromium::{Browser, HOST, Storage};
+pub use firefox::Firefox;
 pub use hand::{Hand, Spot};
 pub use keyboard::key;
 pub use large::{LARGE, LARGE_NODES, LARGE_TITLE};

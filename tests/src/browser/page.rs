@@ -17,6 +17,7 @@ pub struct Screen {
 
 impl Screen {
     pub const DESKTOP: Screen = Screen { width: 1440, height: 900 };
+    pub const LAPTOP: Screen = Screen { width: 1366, height: 650 };
     pub const TABLET: Screen = Screen { width: 1024, height: 768 };
     pub const PHONE: Screen = Screen { width: 390, height: 844 };
     /// What a beamer shows.

@@ -17,9 +17,9 @@ use super::twin::{self, Twin};
 /// Plays a shipped lesson that was opened by its address.
 pub async fn play_lesson(page: &Page, lesson: &str, hand: Hand) {
     let twin = Twin::of_lesson(lesson);
-    let mut player = Player { page, hand, twin, questions: 0, has_stepped: false };
+    let mut player = Player { page, hand, twin, questions: 0 };
     page.find("#engine[data-ready=true]").await;
-    page.find("#primary").await;
+    page.use_manual_clock().await;
     page.record().await;
     for _ in 0..400 {
         let ask = player.twin.waits_for();
@@ -39,8 +39,6 @@ struct Player<'a> {
     hand: Hand,
     twin: Twin,
     questions: usize,
-    /// Whether the last action ran a step, which the stage may still be playing.
-    has_stepped: bool,
 }
 
 impl Player<'_> {
@@ -48,25 +46,23 @@ impl Player<'_> {
         match ask {
             RunnerAsk::Perform { action, .. } => {
                 let block = self.twin.shown().lesson.block;
-                let done = self.twin.steps_done(block);
-                let is_next = format!(
-                    "const block = document.querySelector('[data-block=\"{block}\"]');
-                    const step = block?.querySelector('.step.next code');
-                    return step?.textContent === {}
-                        && block.querySelectorAll('.step.done').length === {done};",
-                    json!(action.to_string())
-                );
-                self.press_when(&is_next, &format!("[data-block='{block}'] #primary")).await;
-                self.twin.ask(Ask::Continue);
-                let steps = json!(format!("[data-block='{block}'] .step.done"));
-                self.skip_playback(&format!("document.querySelectorAll({steps}).length > {done}"))
-                    .await;
+                let lab = &self.twin.lesson().blocks[block];
+                if !matches!(lab, Block::Lab(lab) if lab.is_setup()) {
+                    let is_next = format!(
+                        "return document.querySelector('.lesson-block:last-child').dataset.block
+                            === '{block}'
+                            && document.querySelector('#primary.run')?.textContent.includes({});",
+                        json!(action.to_string())
+                    );
+                    self.press_when(&is_next, "#primary.run").await;
+                    self.skip_playback().await;
+                }
+                self.twin.ask(Ask::RunBlock { block });
             }
             RunnerAsk::Predict { block } => {
                 let option = self.option_of(*block);
                 self.choose(*block, &[option]).await;
                 self.twin.ask(Ask::Choose { option });
-                self.skip_playback("true").await;
             }
             RunnerAsk::Quiz { block } => {
                 let options = self.options_of(*block);
@@ -162,6 +158,7 @@ impl Player<'_> {
             }
             Hand::Keyboard => self.choose_by_keys(&card, options).await,
         }
+        self.skip_playback().await;
         page.find(&format!("{card} .verdict")).await;
     }
 
@@ -199,9 +196,7 @@ impl Player<'_> {
         let page = self.page;
         if self.hand == Hand::Keyboard {
             page.reach_by_keys(condition, selector).await;
-            // "." shows the next event of the last step, so the recorder sees the stage move.
-            let forward = if std::mem::take(&mut self.has_stepped) { "." } else { "" };
-            return page.press(&format!("{forward}{}", key::ENTER)).await;
+            return page.press(key::ENTER).await;
         }
         page.wait_in_page(condition).await;
         match self.hand {
@@ -210,17 +205,13 @@ impl Player<'_> {
         }
     }
 
-    /// Skips the playback of a step, once the expression `has_answer` is true. The keyboard player
-    /// does not skip: the lesson continues whatever the stage shows.
-    async fn skip_playback(&mut self, has_answer: &str) {
-        self.has_stepped = true;
-        if self.hand != Hand::Keyboard {
-            let skip = format!(
-                "if (!({has_answer})) return false;
-                document.querySelector('#to-present')?.click();
-                return !document.querySelector('#to-present');"
-            );
-            self.page.wait_in_page(&skip).await;
+    /// Presses again to skip the playback, unless its first event was its last.
+    async fn skip_playback(&mut self) {
+        let is_playing =
+            "return manualClock.settle().then(() => !!document.querySelector('#primary.skip'));";
+        if self.page.evaluate(is_playing).await == json!(true) {
+            self.press("#primary.skip").await;
+            self.page.settle().await;
         }
     }
 }

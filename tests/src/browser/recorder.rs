@@ -27,10 +27,9 @@ const START: &str = "
         const track = document.querySelector('#track');
         const stage = document.querySelector('#stage');
         if (!track || !stage) return;
-        const marks = [...stage.querySelectorAll('.node .opinion')]
-            .filter((mark) => ['pfail', 'fail'].includes(mark.dataset.opinion))
-            .map((mark) => [Number(mark.closest('.node').dataset.port), Number(mark.dataset.by),
-                mark.dataset.opinion]);
+        const marks = [...stage.querySelectorAll('.node')].flatMap((node) =>
+            ['pfail', 'fail'].flatMap((flag) => node.dataset[flag].split(' ').filter(Boolean)
+                .map((by) => [Number(node.dataset.port), Number(by), flag])));
         const picture = { elapsed: Number(track.getAttribute('aria-valuenow')), marks };
         window.pictures.set(JSON.stringify(picture), picture);
     };

@@ -49,7 +49,9 @@ pub const SCENES: &[Scene] = &[
     scene("terminal", || at("7001 as FAIL"), &[Key("`"), See("#terminal")]),
     scene("share", || at("7001 as FAIL"), &[Key("s"), See("[role=dialog], dialog")]),
     scene("keys", || at("7001 as FAIL"), &[Key("?"), See("[role=dialog], dialog")]),
-    scene("signs", || at("7001 as FAIL"), &[Click("#signs"), See("#signs-sheet li")]),
+    scene("layers", || at("7001 as FAIL"), &[Click("#view summary"), See("#view[open]")]),
+    scene("goal", goal, &[Show(".goal")]),
+    scene("ending", ending, &[Show("#the-end")]),
     scene("prediction", || prediction(&[]), &[Show(".predict .commit")]),
     scene("verdict", || prediction(&[Ask::Choose { option: 2 }]), &[Show(".verdict")]),
     scene("counter-run", counter_run, &[Show(".counter")]),
@@ -134,6 +136,19 @@ fn prediction(asks: &[Ask]) -> String {
         twin.ask(ask.clone());
     }
     twin.seek(hashslot_core::words::Span::MAX);
+    twin.link()
+}
+
+fn goal() -> String {
+    let mut twin = Twin::of_lesson(LESSON);
+    twin.play_until(|shown| matches!(shown.lesson.ask, RunnerAsk::Goal { .. }));
+    twin.link()
+}
+
+fn ending() -> String {
+    let mut twin = Twin::of_lesson(LESSON);
+    twin.play();
+    twin.ask(Ask::CatchUp);
     twin.link()
 }
 

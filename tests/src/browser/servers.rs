@@ -18,6 +18,11 @@ pub struct CommandServer {
 }
 
 impl CommandServer {
+    /// The address that opens a built-in lesson.
+    pub fn lesson(&self, id: &str) -> String {
+        format!("{}#lesson={id}", self.url)
+    }
+
     pub fn start() -> CommandServer {
         CommandServer::start_with(&[])
     }
@@ -56,6 +61,11 @@ pub struct FileServer {
 }
 
 impl FileServer {
+    /// The address that opens a built-in lesson.
+    pub fn lesson(&self, id: &str) -> String {
+        format!("{}#lesson={id}", self.url)
+    }
+
     const PATH: &str = "/some/sub/path";
 
     pub async fn start() -> FileServer {

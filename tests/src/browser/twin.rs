@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use hashslot_core::lab::{Answer, Ask, Lab, Pause, Request, Shown};
-use hashslot_core::lesson::{Block, Lesson, RunnerAsk};
+use hashslot_core::lesson::{Lesson, RunnerAsk};
 use hashslot_core::node::Opinion;
 use hashslot_core::words::Span;
 use std::sync::Arc;
@@ -72,14 +72,6 @@ impl Twin {
             self.ask(Ask::Continue);
         }
         self.shown.lesson.ask.clone()
-    }
-
-    /// How many steps of a console were done.
-    pub fn steps_done(&self, block: usize) -> usize {
-        let Some(Block::Lab(lab)) = self.lesson.blocks.get(block) else { return 0 };
-        let lines: BTreeSet<usize> = lab.exchanges.iter().map(|exchange| exchange.line).collect();
-        let done = self.shown.lesson.done.iter();
-        done.filter(|done| lines.contains(&done.line)).count()
     }
 
     /// Plays until the lesson waits for something, or to its end; questions get their first option.

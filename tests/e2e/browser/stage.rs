@@ -1,0 +1,120 @@
+//! What a learner does with the stage and the terminal.
+
+use hashslot_core::lab::FIRST_LESSON;
+use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme, key, lesson_of};
+use serde_json::json;
+
+use super::lesson::play_until;
+
+async fn opened(lesson: &str) -> Option<(Browser, FileServer, Page)> {
+    let browser = Browser::start().await?;
+    let server = FileServer::start().await;
+    let address = format!("{}#lesson={lesson}", server.url);
+    let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
+    page.use_manual_clock().await;
+    Some((browser, server, page))
+}
+
+async fn types(page: &Page, line: &str) {
+    page.enter("#terminal-line", &format!("{line}{}", key::ENTER)).await;
+    page.settle().await;
+}
+
+#[tokio::test]
+async fn the_first_screen_has_one_action_and_no_more_controls_than_the_design() {
+    // Four in the header, three layers, Why and Terminal, three of time, the timeline, the way to
+    // the course, the next action, and three options.
+    const IN_THE_DESIGN: u64 = 18;
+    let Some((_browser, _server, page)) = opened(FIRST_LESSON).await else { return };
+    let count = |selector: &str| {
+        format!(
+            "return [...document.querySelectorAll('{selector}')]
+                .filter((it) => it.checkVisibility()).length;"
+        )
+    };
+    let controls = page.evaluate(&count("a, button, summary, select, input, [role=slider]")).await;
+    assert!(controls.as_u64().is_some_and(|it| it <= IN_THE_DESIGN), "{controls} controls");
+    assert_eq!(page.evaluate(&count(".primary")).await, json!(1));
+    page.find("#stage .key").await;
+    page.screenshot("first-screen").await;
+}
+
+#[tokio::test]
+async fn a_node_has_one_colour_in_text_and_stage_and_answers_a_prediction() {
+    let Some((_browser, _server, page)) = opened("first-five-minutes").await else { return };
+    play_until(&page, "predict").await;
+    let colours = "const style = (it) => getComputedStyle(document.querySelector(it));
+        return style('.mention[data-ref=\"7001\"]').color
+            === style('.node[data-port=\"7001\"] .head').fill;";
+    assert_eq!(page.evaluate(colours).await, json!(true));
+    page.click(".predict .mention[data-ref='7000']").await;
+    page.find(".node[data-port='7000'][data-pointed]").await;
+    page.click(".node[data-port='7001']").await;
+    page.find(".mention[data-ref='7001'][data-pointed]").await;
+    page.wait_for_text(".option:has(:checked)", "MOVED 10778 127.0.0.1:7001").await;
+    page.click(".typed summary").await;
+    page.enter(".typed input", "nil").await;
+    page.wait_for_text(".option:has(:checked)", "(nil)").await;
+    page.enter(".typed input", key::ENTER).await;
+    page.click("#primary.skip").await;
+    page.wait_for_text(".verdict", "No. Redis answered:").await;
+    page.assert_clean().await;
+}
+
+#[tokio::test]
+async fn a_layer_is_switched_off_and_on() {
+    let Some((_browser, _server, page)) = opened(FIRST_LESSON).await else { return };
+    page.click(".layers > .chips [data-layer=keys]").await;
+    page.wait_for_value("return !document.querySelector('#stage .key');").await;
+    page.click("#view summary").await;
+    page.click("#view [data-layer=disk]").await;
+    page.find(".node[aria-label*='disk: snapshot']").await;
+}
+
+#[tokio::test]
+async fn the_terminal_is_true_wide_and_forgiving() {
+    let Some((_browser, _server, page)) = opened("first-five-minutes").await else { return };
+    play_until(&page, "end").await;
+    page.click("#terminal-button").await;
+    let (terminal, stage) = (page.box_of("#terminal").await, page.box_of(".stage").await);
+    assert_eq!((terminal[0], terminal[2]), (stage[0], stage[2]), "as wide as the stage");
+    page.wait_for_text("#terminal .entry label", "127.0.0.1:7001>").await;
+    types(&page, "cluster nodes").await;
+    page.wait_for_text("#terminal-log", "This node does not answer").await;
+    types(&page, "$ help").await;
+    page.wait_for_text("#terminal-log", "With $ you change the world").await;
+
+    // The second line is typed while the stage still plays the first.
+    types(&page, "run 20s").await;
+    let end = page.evaluate("return Number(document.querySelector('#track').ariaValueMax);").await;
+    types(&page, "restart 7001").await;
+    types(&page, "run 5s").await;
+    let later =
+        page.evaluate("return Number(document.querySelector('#track').ariaValueMax);").await;
+    assert_eq!(later.as_u64(), end.as_u64().map(|end| end + 5_000_000));
+
+    let paste = "const clipboardData = new DataTransfer();
+        clipboardData.setData('text', 'RPUSH q 1\\r\\nRPUSH q 2\\r\\nLLEN q\\r\\n');
+        document.querySelector('#terminal-line')
+            .dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true }));";
+    page.evaluate(paste).await;
+    page.wait_for_text("#terminal-log", "LLEN q\n(integer) 2").await;
+    page.assert_clean().await;
+}
+
+#[tokio::test]
+async fn large_clusters_are_tiles_and_then_cells_with_the_chosen_shard() {
+    let Some((_browser, _server, page)) = opened(FIRST_LESSON).await else { return };
+    for (masters, details) in [(15, 0), (35, 2)] {
+        let source = lesson_of("$ run 1s").replace("masters: 3", &format!("masters: {masters}"));
+        page.drop_file("large.md", &source).await;
+        let has_all =
+            format!("return document.querySelectorAll('.node').length === {};", 2 * masters);
+        page.wait_for_value(&has_all).await;
+        let cards = page.evaluate("return document.querySelectorAll('.details > g').length;").await;
+        assert_eq!(cards, json!(details));
+        page.screenshot(&format!("nodes-{}", 2 * masters)).await;
+    }
+    page.click(".node[data-port='7020']").await;
+    page.wait_for_text("#stage .details", "7055").await;
+}

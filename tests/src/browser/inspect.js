@@ -1,0 +1,94 @@
+// Plays the open lesson on the manual clock, and inspects every picture. Needs clock.js.
+/* global manualClock */
+globalThis.inspection ??= (() => {
+  const one = (selector) => document.querySelector(selector);
+  const all = (selector, root = document) => [...root.querySelectorAll(selector)];
+  const box = (element) => element.getBoundingClientRect();
+  const isSeen = (element) => element.checkVisibility() && box(element).width > 0;
+  const name = (element) => JSON.stringify(element.textContent.trim().slice(0, 40));
+  const liesIn = (a, b) =>
+    a.left >= b.left - 1 && a.right <= b.right + 1 &&
+    a.top >= b.top - 1 && a.bottom <= b.bottom + 1;
+  const overlaps = (a, b) =>
+    Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 &&
+    Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
+
+  // The box of an SVG text has room above and below the letters, and its halo on all sides.
+  function letters(text) {
+    const { x, y, width, height } = text.getBBox();
+    const { e, f } = text.getScreenCTM();
+    const top = f + y + height * 0.2;
+    return { left: e + x, right: e + x + width, top, bottom: top + height * 0.6 };
+  }
+
+  function* textFaults() {
+    const stage = box(one(".stage"));
+    const texts = all("#stage text, #track text").map((text) => [text, letters(text)]);
+    const opaque = all("#stage .frame, #stage .pill rect, .layers .layer, .layers summary, .corner button")
+      .filter(isSeen)
+      .map((shape) => [shape.closest(".node, .client, .card-shape, .pill") ?? shape, box(shape)]);
+    for (const [index, [text, area]] of texts.entries()) {
+      for (const [other, otherArea] of texts.slice(0, index)) {
+        if (overlaps(area, otherArea)) yield `${name(text)} covers ${name(other)}`;
+      }
+      if (!text.closest("#stage")) continue;
+      if (!liesIn(area, stage)) yield `${name(text)} is cut off by the stage's edge`;
+      for (const [owner, shape] of opaque) {
+        if (owner.contains(text) && !liesIn(area, shape)) yield `${name(text)} leaves its card`;
+        if (!owner.contains(text) && overlaps(area, shape)) yield `${name(owner)} covers ${name(text)}`;
+      }
+    }
+    for (const element of all(".top .title, #says, #clock, #clock span, main.lesson")) {
+      const isClipped = element.clientWidth > 1 && element.scrollWidth > element.clientWidth + 1;
+      if (isClipped) yield `${name(element)} is cut off`;
+    }
+  }
+
+  function* viewFaults() {
+    const screen = { left: 0, top: 0, right: innerWidth, bottom: innerHeight };
+    if (!liesIn(box(one(".stage")), screen)) yield "the stage is not in view";
+    const isInView = (action) => {
+      const { x, y, width, height } = box(action);
+      return action.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+    };
+    if (!all("#primary, #read-on").some(isInView)) yield "the next action is not in view";
+  }
+
+  // Does what the lesson waits for. Every answer is the first option, and every goal is given up.
+  async function press() {
+    const primary = one("#primary");
+    if (primary.matches(".skip")) return manualClock.tick();
+    if (primary.matches("input")) {
+      primary.click();
+      await manualClock.settle();
+      one(".commit[aria-disabled=false]").click();
+    } else {
+      (one(".give-up") ?? one(".continue") ?? primary).click();
+    }
+    return manualClock.settle();
+  }
+
+  const faults = new Set();
+  // Of each picture: how many steps have their output in the text, and the stage's time in µs.
+  const revealed = [];
+
+  return {
+    /** Inspects the present picture. */
+    faults: () => [...textFaults(), ...viewFaults()],
+    /** Inspects the next pictures. Resolves to the findings at the lesson's end, and before to null. */
+    async play(pictures) {
+      await manualClock.settle();
+      for (let count = 0; count < pictures; count += 1) {
+        // Scrolling is noticed in the next frame.
+        if (!one("#primary.skip")) await new Promise(requestAnimationFrame).then(manualClock.settle);
+        const said = one("#says").textContent;
+        this.faults().forEach((fault) => faults.add(`${fault} (${said})`));
+        const outputs = all(".step.done, .predict .verdict").length;
+        revealed.push([outputs, Number(one("#track").getAttribute("aria-valuenow"))]);
+        if (one("#the-end")) return { faults: [...faults], revealed };
+        await press();
+      }
+      return null;
+    },
+  };
+})();
