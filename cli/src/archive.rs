@@ -1,15 +1,13 @@
 //! Files in one: a ZIP file in memory.
 
-use std::fs;
 use std::io::{Cursor, Write};
 use std::path::Path;
 
-use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
+use zip::{ZipArchive, ZipWriter};
 
 use crate::failure::Failure;
-use crate::file;
-use crate::terminal::harmless;
+use crate::file::{self, Mode};
 
 /// Files by their paths, each of which is there once, as the bytes of a ZIP file.
 pub fn zipped(files: &[(String, Vec<u8>)]) -> Vec<u8> {
@@ -23,14 +21,15 @@ pub fn zipped(files: &[(String, Vec<u8>)]) -> Vec<u8> {
     archive.finish().expect("memory takes a few megabytes").into_inner()
 }
 
-/// Writes a package to a file. An older package is replaced; a file that is none stays.
+/// Writes a package to a file. An older package of the same kind is replaced; any other file stays.
 pub fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
-    let shown = harmless(&path.display().to_string());
-    let is_other = fs::read(path).is_ok_and(|old| !old.is_empty() && !old.starts_with(b"PK"));
-    if is_other {
-        let said = format!("{shown} exists and is no package: name another file");
-        return Err(Failure::usage(said));
-    }
-    file::replace(path, bytes)
-        .map_err(|error| Failure::new(format!("{shown} cannot be written: {error}")))
+    let is_ours = |old: &[u8]| ends(old).is_some_and(|old| Some(old) == ends(bytes));
+    file::write(path, bytes, Mode::Replace("such a package", &is_ours))
+}
+
+/// The names of the last two entries, which are the same in all packages of one kind.
+fn ends(bytes: &[u8]) -> Option<Vec<String>> {
+    let archive = ZipArchive::new(Cursor::new(bytes)).ok()?;
+    let names = archive.file_names().skip(archive.len().saturating_sub(2));
+    names.map(|name| Some(name.ok()?.into_owned())).collect()
 }

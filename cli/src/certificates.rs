@@ -3,8 +3,8 @@
 //! The authority's key is thrown away, so nobody can sign anything else with it. Whoever trusts the
 //! authority trusts these nodes only.
 
-use std::fs::{self, File};
-use std::io::{self, ErrorKind, Write};
+use std::fs::{self};
+use std::io::{self, ErrorKind};
 use std::path::Path;
 
 use base64::Engine;
@@ -72,7 +72,7 @@ impl Certificates {
             _ => create_own(&folder.join(KEY), made.key.as_bytes())?,
         }
         for (name, text) in [(AUTHORITY, made.authority), (NODE, made.node)] {
-            File::create_new(folder.join(name))?.write_all(text.as_bytes())?;
+            crate::file::create(&folder.join(name), text.as_bytes(), false)?;
         }
         Ok(())
     }
@@ -89,11 +89,7 @@ pub fn create_private(folder: &Path) -> io::Result<()> {
 
 /// Writes a new file that only its owner can read.
 pub fn create_own(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let mut options = File::options();
-    options.write(true).create_new(true);
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    options.open(path)?.write_all(bytes)
+    crate::file::create(path, bytes, true)
 }
 
 fn params(names: &[String], title: &str) -> io::Result<CertificateParams> {

@@ -2,11 +2,12 @@
 //!
 //! A run clears up after itself. Something is left if it was told to, or was killed.
 
-use std::io::{self, Write};
+use std::io::Write;
 
 use clap::Parser;
 
 use crate::failure::Failure;
+use crate::output;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -27,7 +28,7 @@ pub struct CleanArgs {}
 #[cfg(unix)]
 pub fn run(_: &CleanArgs) -> Result<(), Failure> {
     let told = hashslot::live::clean();
-    let mut out = io::stdout().lock();
+    let mut out = output::stdout();
     for line in &told {
         writeln!(out, "{line}")?;
     }
@@ -40,6 +41,6 @@ pub fn run(_: &CleanArgs) -> Result<(), Failure> {
 /// Real nodes are driven on Unix only, so nothing can be left of them elsewhere.
 #[cfg(not(unix))]
 pub fn run(_: &CleanArgs) -> Result<(), Failure> {
-    writeln!(io::stdout(), "there is nothing to remove")?;
+    writeln!(output::stdout(), "there is nothing to remove")?;
     Ok(())
 }

@@ -1,6 +1,6 @@
 //! `hashslot completion SHELL`: prints the script that makes a shell complete our commands.
 
-use std::io::{self, Write};
+use std::io::Write;
 
 use clap::{CommandFactory, Parser};
 use clap_complete::Shell;
@@ -8,6 +8,7 @@ use hashslot_core::lab::SHELF;
 
 use crate::args::Args;
 use crate::failure::Failure;
+use crate::output;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -32,7 +33,7 @@ pub fn run(args: &CompletionArgs) -> Result<(), Failure> {
     if args.shell == Shell::Fish {
         writeln!(script, "{}", fish_lessons())?;
     }
-    Ok(io::stdout().write_all(&script)?)
+    Ok(output::stdout().write_all(&script)?)
 }
 
 /// The names of lessons, which clap's own script for fish leaves out.

@@ -1,7 +1,7 @@
 //! `hashslot events RUN`: what happened in a run, for other programs and for documents.
 
 use std::ffi::OsString;
-use std::io::{self, Write};
+use std::io::Write;
 
 use clap::{Parser, ValueEnum};
 use hashslot::lessons::LessonParser;
@@ -9,6 +9,7 @@ use hashslot_core::study::export::{Detail, Events};
 use hashslot_core::words::Span;
 
 use crate::failure::Failure;
+use crate::output;
 use crate::studies::played;
 
 const EXAMPLES: &str = "\
@@ -71,5 +72,5 @@ pub fn run(args: &EventsArgs) -> Result<(), Failure> {
         Form::Shiviz => events.shiviz(),
         Form::RedisCli => events.transcript(),
     };
-    Ok(io::stdout().write_all(text.as_bytes())?)
+    Ok(output::stdout().write_all(text.as_bytes())?)
 }

@@ -21,7 +21,7 @@ pub enum Failure {
     /// A person pressed Ctrl-C.
     #[cfg_attr(not(unix), allow(dead_code))]
     Interrupted,
-    /// Whoever read our output, or typed our input, has enough: no failure of ours.
+    /// The person ended the input: no failure.
     Left,
 }
 
@@ -50,10 +50,7 @@ impl fmt::Display for Failure {
 /// Writing to the terminal failed.
 impl From<io::Error> for Failure {
     fn from(error: io::Error) -> Failure {
-        match error.kind() {
-            io::ErrorKind::BrokenPipe => Failure::Left,
-            _ => Failure::Said(format!("the output could not be written: {error}")),
-        }
+        Failure::Said(format!("the output could not be written: {error}"))
     }
 }
 

@@ -1,8 +1,7 @@
-//! People's files: reading them as text, and writing them so that nothing of theirs is lost.
+//! Reading and writing the user's files. Every output file goes through [`write`].
 //!
-//! The problem: a disk may be full, a process may be killed, and a name may be that of another
-//! file. The idea: a file is replaced by one that was written whole beside it, so there is always
-//! either the old one or the new one. What is not ours to replace, stays.
+//! A file is written under a temporary name and then renamed, so a full disk or a kill leaves
+//! either the old file or the new one. A file that hashslot did not write is never replaced.
 
 use std::ffi::OsString;
 use std::fs::{self, File, Metadata};
@@ -12,11 +11,78 @@ use std::path::{Path, PathBuf};
 use hashslot_core::words::Document;
 
 use crate::failure::Failure;
+use crate::terminal::harmless;
 
 /// How a saved run begins.
 pub const RUN_LEAD: &str = "hashslot session";
 
-/// Writes a file. If this fails, the old one is still there.
+/// What [`write`] does about an existing file, and who may read a new one.
+#[derive(Clone, Copy)]
+pub enum Mode<'a> {
+    /// The file must not exist.
+    New,
+    /// The same, and only its owner can read it.
+    Private,
+    /// A file is replaced if it is empty, or if this function recognizes its bytes as earlier
+    /// output. The text names the kind of file, with its article.
+    Replace(&'a str, &'a dyn Fn(&[u8]) -> bool),
+}
+
+/// Refuses a path that [`write`] would refuse, so that a command can do so before its work.
+pub fn check(path: &Path, mode: Mode) -> Result<(), Failure> {
+    let refused = |why: &str| Failure::usage(format!("{} {why}: name another file", shown(path)));
+    match (mode, fs::metadata(path)) {
+        (Mode::New | Mode::Private, _) if fs::symlink_metadata(path).is_ok() => {
+            Err(refused("exists already"))
+        }
+        (Mode::Replace(..), Ok(found)) if found.is_dir() => Err(refused("is a folder")),
+        (Mode::Replace(kind, is_ours), Ok(found)) if found.is_file() && found.len() > 0 => {
+            let old = fs::read(path).map_err(|error| unwritable(path, &error))?;
+            is_ours(&old).then_some(()).ok_or_else(|| refused(&format!("exists and is not {kind}")))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Writes a file, whole or not at all.
+pub fn write(path: &Path, bytes: &[u8], mode: Mode) -> Result<(), Failure> {
+    check(path, mode)?;
+    let written = match mode {
+        Mode::New => create(path, bytes, false),
+        Mode::Private => create(path, bytes, true),
+        Mode::Replace(..) => replace(path, bytes),
+    };
+    written.map_err(|error| unwritable(path, &error))
+}
+
+/// Writes a new file, whole or not at all.
+pub(crate) fn create(path: &Path, bytes: &[u8], is_private: bool) -> io::Result<()> {
+    // The empty file reserves the name, and has the permissions that its replacement gets.
+    let reserved = open_new(path, is_private)?.metadata()?;
+    replace_whole(path, Some(&reserved), bytes).inspect_err(|_| _ = fs::remove_file(path))
+}
+
+/// Opens a file that must not exist yet.
+pub(crate) fn open_new(path: &Path, is_private: bool) -> io::Result<File> {
+    let mut options = File::options();
+    options.write(true).create_new(true);
+    if is_private {
+        #[cfg(unix)]
+        std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    }
+    options.open(path)
+}
+
+/// A path for a message.
+pub fn shown(path: &Path) -> String {
+    harmless(&path.display().to_string())
+}
+
+fn unwritable(path: &Path, error: &io::Error) -> Failure {
+    Failure::new(format!("{} cannot be written: {error}", shown(path)))
+}
+
+/// Replaces a file that the caller has read or checked. If this fails, the old one is still there.
 pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
     // A link stays one: the file that it names is replaced.
     let path = &fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
@@ -30,7 +96,7 @@ pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
         Err(_) => None,
     };
     match replace_whole(path, old.as_ref(), bytes) {
-        Err(error) if !is_full(&error) => write_over(path, bytes),
+        Err(error) if old.is_some() && !is_full(&error) => write_over(path, bytes),
         done => done,
     }
 }
@@ -38,7 +104,8 @@ pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
 /// Writes a file beside the old one, and then gives it the name.
 fn replace_whole(path: &Path, old: Option<&Metadata>, bytes: &[u8]) -> io::Result<()> {
     let part = with_end(path, &format!(".{}.part", std::process::id()));
-    let mut file = File::create_new(&part)?;
+    // It gets the permissions of the old file before its contents.
+    let mut file = open_new(&part, old.is_some())?;
     let written = (|| {
         if let Some(old) = old {
             keep_owner(&file, old)?;
@@ -143,5 +210,8 @@ pub fn first_line(path: &Path) -> Result<String, Failure> {
     let unreadable = |why: String| Failure::usage(format!("{shown} cannot be read: {why}"));
     let bytes = fs::read(path).map_err(|error| unreadable(error.to_string()))?;
     let document = Document::read(&bytes).map_err(|why| unreadable(why.to_string()))?;
-    Ok(document.text.lines().next().unwrap_or("").to_owned())
+    let line = document.text.lines().next().filter(|line| !line.is_empty());
+    line.map(str::to_owned).ok_or_else(|| {
+        Failure::usage(format!("the first line of {shown} is empty: write the password there"))
+    })
 }

@@ -10,6 +10,7 @@ use hashslot_core::lab::{SHELF, Shelf};
 use hashslot_core::lesson::Lesson;
 use hashslot_core::words::{Document, nearest};
 
+use crate::errln;
 use crate::failure::Failure;
 use crate::terminal::harmless;
 
@@ -69,7 +70,7 @@ pub fn find_all(name: &OsStr) -> Result<Vec<Found>, Failure> {
     let (lessons, others): (Vec<_>, Vec<_>) =
         all.into_iter().partition(|found| has_header(&found.bytes));
     for other in others {
-        eprintln!("skipped  {}: it has no header with `format: 1`", harmless(&other.name));
+        errln!("skipped  {}: it has no header with `format: 1`", harmless(&other.name));
     }
     match lessons.is_empty() {
         true => Err(Failure::usage(format!(

@@ -11,8 +11,10 @@ pub mod file;
 pub mod lessons;
 #[cfg(unix)]
 pub mod live;
+pub mod output;
 pub mod overwritten;
 pub mod profile;
+pub mod progress;
 pub mod serve;
 mod site;
 pub mod terminal;

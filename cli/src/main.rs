@@ -15,7 +15,6 @@ mod editor;
 mod events;
 mod explore;
 mod export;
-mod forming;
 #[cfg(unix)]
 mod line;
 mod new;
@@ -36,10 +35,13 @@ mod sweep;
 mod test;
 mod variant;
 
+use std::io::Write;
 use std::process::ExitCode;
 
 use clap::Parser;
-use hashslot::{course, failure, file, lessons, overwritten, profile, serve, terminal};
+use hashslot::{course, errln, failure, file, lessons, output, overwritten};
+use hashslot::{profile, progress, serve, terminal};
+use hashslot_core::world::forming::{self, Forming};
 
 use args::{Args, Command};
 use failure::{Failure, INTERRUPTED};
@@ -55,10 +57,11 @@ const USAGE: u8 = 2;
 
 fn main() -> ExitCode {
     let args = Args::parse();
-    if matches!(args.command, None | Some(Command::Serve(_) | Command::Run(_) | Command::Shell(_)))
-    {
-        forming::show();
-    }
+    progress::start();
+    forming::listen(|forming| match forming {
+        Forming::Over => progress::set(""),
+        _ => progress::set(forming.to_string()),
+    });
     let outcome = match args.command {
         None => serve::run(&args.serve),
         Some(Command::Serve(serve)) => serve::run_command(&serve),
@@ -86,20 +89,21 @@ fn main() -> ExitCode {
         Some(Command::Slot(slot)) => slot::run(&slot),
         Some(Command::Completion(completion)) => completion::run(&completion),
     };
-    match outcome {
+    progress::stop();
+    match outcome.and_then(|()| Ok(output::stdout().flush()?)) {
         Ok(()) | Err(Failure::Left) => ExitCode::SUCCESS,
         Err(Failure::Shown) => ExitCode::FAILURE,
         Err(Failure::Unable) => ExitCode::from(USAGE),
         Err(Failure::Interrupted) => {
-            eprintln!("hashslot: interrupted; everything that it had started is removed");
+            errln!("hashslot: interrupted; everything that it had started is removed");
             ExitCode::from(INTERRUPTED)
         }
         Err(Failure::Said(sentence)) => {
-            eprintln!("hashslot: {sentence}");
+            errln!("hashslot: {sentence}");
             ExitCode::FAILURE
         }
         Err(Failure::Usage(sentence)) => {
-            eprintln!("hashslot: {sentence}");
+            errln!("hashslot: {sentence}");
             ExitCode::from(USAGE)
         }
     }

@@ -1,7 +1,7 @@
 //! `hashslot odds RUN`: how likely was it, and when was it too late?
 
 use std::ffi::OsString;
-use std::io::{self, Write};
+use std::io::Write;
 use std::path::PathBuf;
 
 use clap::{Parser, ValueHint};
@@ -9,6 +9,7 @@ use hashslot_core::study::{Odds, OddsReport, Run};
 
 use crate::failure::Failure;
 use crate::lessons::LessonParser;
+use crate::output;
 use crate::studies::{check_csv, complete, played, save_csv};
 
 const EXAMPLES: &str = "\
@@ -52,7 +53,7 @@ pub fn run(args: &OddsArgs) -> Result<(), Failure> {
     complete(&mut odds)?;
     let report = odds.report();
     let text = if args.json { serde_json::to_string(report)? } else { text(report) };
-    writeln!(io::stdout(), "{text}")?;
+    writeln!(output::stdout(), "{text}")?;
     save_csv(args.csv.as_deref(), &report.csv())
 }
 

@@ -8,6 +8,7 @@ use hashslot_core::words::{hash_tag, slot_of_key};
 use serde::Serialize;
 
 use crate::failure::Failure;
+use crate::output;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -39,7 +40,7 @@ struct Row {
 }
 
 pub fn run(args: &SlotArgs) -> Result<(), Failure> {
-    let mut out = io::stdout().lock();
+    let mut out = output::stdout();
     for key in &args.keys {
         let row = find(key.as_encoded_bytes());
         if args.json {

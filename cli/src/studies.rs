@@ -1,7 +1,6 @@
 //! Does a study of the core on all processors, and says how far it is.
 
 use std::ffi::OsString;
-use std::io::{self, IsTerminal, Write};
 use std::ops::ControlFlow;
 use std::path::Path;
 
@@ -10,8 +9,9 @@ use hashslot_core::study::{Job, Study};
 use hashslot_core::words::Document;
 use hashslot_core::world::Session;
 
+use crate::errln;
 use crate::failure::Failure;
-use crate::file::{first_line, holds_other, replace};
+use crate::file::{RUN_LEAD, holds_other, replace};
 use crate::lessons::read_lesson;
 use crate::parallel;
 use crate::terminal::harmless;
@@ -32,7 +32,7 @@ pub fn pursue<S: Study>(
             break Ok(());
         }
         let flow = parallel::each(&jobs, Job::work, |outcome| {
-            show("");
+            crate::progress::set("");
             let taken = outcome
                 .map(|outcome| study.take(outcome))
                 .map_err(|why| Failure::usage(harmless(&why)));
@@ -40,35 +40,27 @@ pub fn pursue<S: Study>(
                 Ok(flow) => flow.map_break(Ok)?,
                 Err(failure) => return ControlFlow::Break(Err(failure)),
             }
-            show(&study.progress());
+            crate::progress::set(&study.progress());
             ControlFlow::Continue(())
         });
         if let ControlFlow::Break(ended) = flow {
             break ended;
         }
     };
-    show("");
+    crate::progress::set("");
     ended
-}
-
-/// One line on standard error, if that is a terminal.
-fn show(text: &str) {
-    if io::stderr().is_terminal() {
-        // Without this line, one can still read the result.
-        let _ = write!(io::stderr(), "\r\x1b[K{text}");
-    }
 }
 
 /// A lesson or a saved run, played to its end.
 pub fn played(name: &OsString) -> Result<Session, Failure> {
     let path = Path::new(name);
-    if !path.is_file() || !first_line(path)?.starts_with("hashslot session") {
+    if !path.is_file() || holds_other(path, RUN_LEAD) {
         return Ok(Player::test(read_lesson(name)?.into()).session().clone());
     }
     let (session, ending) =
         Session::open(&read_text(path)?).map_err(|error| unreadable(path, &error))?;
     if let Some(remark) = ending.remark() {
-        eprintln!("{remark}");
+        errln!("{remark}");
     }
     Ok(session)
 }

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 use std::ffi::{OsStr, OsString};
-use std::fs::{self, File};
-use std::io::{ErrorKind, Write, stdout};
+use std::fs::{self};
+use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Parser, ValueHint};
@@ -15,7 +15,9 @@ use hashslot_core::view::counted;
 use hashslot_core::words::Document;
 
 use crate::failure::Failure;
+use crate::file::{self, Mode};
 use crate::lessons::{self, LessonParser};
+use crate::output;
 use crate::results::cell;
 use crate::terminal::{Terminal, harmless};
 
@@ -56,7 +58,7 @@ pub struct VariantArgs {
 pub fn run(args: &VariantArgs) -> Result<(), Failure> {
     let lesson = read(&args.lesson)?;
     let students = students(args)?;
-    let mut out = stdout().lock();
+    let mut out = output::stdout();
     match (&args.out, &args.link, students.as_slice()) {
         (Some(folder), ..) => {
             let mut versions = BTreeSet::new();
@@ -98,7 +100,7 @@ fn read(name: &OsStr) -> Result<Lesson, Failure> {
         None => Lesson::parse_bytes(&found.name, &found.bytes),
     };
     lesson.map_err(|mistakes| {
-        eprint!("{}", render_all(&mistakes, Terminal::stderr().colour));
+        output::to_stderr(&render_all(&mistakes, Terminal::stderr().colour));
         Failure::Shown
     })
 }
@@ -133,17 +135,11 @@ pub fn write(folder: &Path, student: &str, text: &str) -> Result<PathBuf, Failur
         return Err(Failure::usage(said));
     }
     let path = folder.join(format!("{student}.md"));
-    let shown = harmless(&path.display().to_string());
-    let written = fs::create_dir_all(folder)
-        .and_then(|()| File::create_new(&path))
-        .and_then(|mut file| file.write_all(text.as_bytes()));
-    match written {
-        Ok(()) => Ok(path),
-        Err(error) if error.kind() == ErrorKind::AlreadyExists => {
-            Err(Failure::usage(format!("{shown} exists already: name a new folder")))
-        }
-        Err(error) => Err(Failure::new(format!("{shown} cannot be written: {error}"))),
-    }
+    fs::create_dir_all(folder).map_err(|error| {
+        Failure::new(format!("{} cannot be written: {error}", file::shown(folder)))
+    })?;
+    file::write(&path, text.as_bytes(), Mode::New)?;
+    Ok(path)
 }
 
 /// On every system that a class may have.

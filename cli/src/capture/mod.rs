@@ -4,8 +4,7 @@
 
 mod lesson;
 
-use std::fs::File;
-use std::io::{ErrorKind, Write, stdout};
+use std::io::Write;
 use std::path::PathBuf;
 
 use clap::{Parser, ValueHint};
@@ -15,9 +14,11 @@ use hashslot_core::study::deploy::shape::{Known, Shape, seats};
 use hashslot_core::words::{NodeId, Span};
 
 use crate::failure::Failure;
+use crate::file::{self, Mode};
 use crate::line::{Line, Tls};
 use crate::release::Release;
 use crate::terminal::harmless;
+use crate::{errln, output};
 use lesson::{Moving, Named, TIMEOUT_UNKNOWN, write};
 
 const EXAMPLES: &str = "\
@@ -76,21 +77,15 @@ pub fn run(args: &CaptureArgs) -> Result<(), Failure> {
     })?;
     let text = lesson_of(&view, &release, timeout)?;
     if timeout.is_none() {
-        eprintln!("{TIMEOUT_UNKNOWN}");
+        errln!("{TIMEOUT_UNKNOWN}");
     }
     let Some(path) = &args.out else {
-        stdout().write_all(text.as_bytes())?;
+        output::stdout().write_all(text.as_bytes())?;
         return Ok(());
     };
     let shown = harmless(&path.display().to_string());
-    let written = File::create_new(path).and_then(|mut file| file.write_all(text.as_bytes()));
-    written.map_err(|error| match error.kind() {
-        ErrorKind::AlreadyExists => {
-            Failure::usage(format!("{shown} exists already: name another file"))
-        }
-        _ => Failure::new(format!("{shown} cannot be written: {error}")),
-    })?;
-    eprintln!("wrote  {shown}\n\nOpen it in the browser:  hashslot serve {shown}");
+    file::write(path, text.as_bytes(), Mode::New)?;
+    errln!("wrote  {shown}\n\nOpen it in the browser:  hashslot serve {shown}");
     Ok(())
 }
 

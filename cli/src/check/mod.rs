@@ -10,6 +10,7 @@
 mod items;
 mod node;
 
+use std::io::Write;
 use std::path::PathBuf;
 
 use clap::{Parser, ValueHint};
@@ -18,6 +19,7 @@ use serde::Serialize;
 
 use crate::failure::Failure;
 use crate::line::{Line, Tls};
+use crate::output;
 use crate::terminal::{Ink, Terminal, harmless};
 use items::ITEMS;
 use node::Node;
@@ -89,9 +91,9 @@ pub fn run(args: &CheckArgs) -> Result<(), Failure> {
     let items = found.collect();
     let report = Report { nodes: nodes.iter().map(|node| node.address.clone()).collect(), items };
     if args.json {
-        println!("{}", serde_json::to_string(&report)?);
+        writeln!(output::stdout(), "{}", serde_json::to_string(&report)?)?;
     } else {
-        report.show(&Terminal::stdout());
+        report.show(&Terminal::stdout())?;
     }
     if report.open().next().is_some() { Err(Failure::Shown) } else { Ok(()) }
 }
@@ -135,7 +137,7 @@ impl Report {
         self.items.iter().filter(|found| !found.open.is_empty())
     }
 
-    fn show(&self, terminal: &Terminal) {
+    fn show(&self, terminal: &Terminal) -> std::io::Result<()> {
         let (all, open) = (self.items.len(), self.open().count());
         let nodes = match self.nodes.len() {
             1 => "1 node".to_owned(),
@@ -143,22 +145,28 @@ impl Report {
         };
         let ink = if open == 0 { Ink::Good } else { Ink::Bad };
         let verdict = terminal.paint(ink, &format!("{open} of {all} items are open"));
-        println!("{verdict} on {nodes}.");
+        writeln!(output::stdout(), "{verdict} on {nodes}.")?;
         for found in self.open() {
-            println!("\n{:2}  {}", found.item, terminal.paint(Ink::Strong, found.title));
+            writeln!(
+                output::stdout(),
+                "\n{:2}  {}",
+                found.item,
+                terminal.paint(Ink::Strong, found.title)
+            )?;
             for (why, nodes) in found.reasons() {
                 let place = if nodes.len() == self.nodes.len() {
                     "all nodes".to_owned()
                 } else {
                     nodes.join(", ")
                 };
-                println!("    open: {} ({place})", harmless(why));
+                writeln!(output::stdout(), "    open: {} ({place})", harmless(why))?;
             }
-            println!("    remedy: {}", found.remedy);
+            writeln!(output::stdout(), "    remedy: {}", found.remedy)?;
         }
         if open < all {
-            println!("\nThe firewall cannot be seen from here. Check it, too.");
+            writeln!(output::stdout(), "\nThe firewall cannot be seen from here. Check it, too.")?;
         }
+        Ok(())
     }
 }
 

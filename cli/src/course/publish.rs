@@ -2,7 +2,7 @@
 //! With `--scorm`, the same as a package for a learning platform.
 
 use std::fs;
-use std::io::{Write, stdout};
+use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Parser, ValueHint};
@@ -12,6 +12,7 @@ use super::bundle::{self, File, TEXTS};
 use super::{Course, Folder, Text, scorm};
 use crate::archive;
 use crate::failure::Failure;
+use crate::output;
 use crate::site;
 use crate::terminal::{Terminal, harmless};
 
@@ -62,7 +63,7 @@ pub fn run(args: &SiteArgs) -> Result<(), Failure> {
         None => (Course::of_shelf(), bundle::page()),
     };
     let count = course.entries.len();
-    let mut out = stdout().lock();
+    let mut out = output::stdout();
     if let Some(path) = &args.out {
         write_folder(path, &files)?;
         writeln!(out, "wrote  {}: {count} lessons, and the lab\n", shown(path))?;
@@ -112,7 +113,7 @@ fn read(path: &Path) -> Result<Vec<Text>, Failure> {
     match mistakes.is_empty() {
         true => Ok(texts),
         false => {
-            eprint!("{}", render_all(&mistakes, Terminal::stderr().colour));
+            output::to_stderr(&render_all(&mistakes, Terminal::stderr().colour));
             Err(Failure::Shown)
         }
     }

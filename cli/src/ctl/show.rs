@@ -1,13 +1,14 @@
 //! What people read of the answers.
 
-use std::io::{self, Write};
+use std::io::Write;
 
 use serde_json::Value;
 
 use crate::failure::Failure;
+use crate::output;
 
 pub fn print(lines: &[String]) -> Result<(), Failure> {
-    let mut out = io::stdout().lock();
+    let mut out = output::stdout();
     for line in lines {
         writeln!(out, "{line}")?;
     }

@@ -6,7 +6,7 @@
 mod grammar;
 mod snippets;
 
-use std::io::{Write, stdout};
+use std::io::Write;
 use std::path::PathBuf;
 
 use clap::{Parser, ValueEnum, ValueHint};
@@ -14,6 +14,7 @@ use hashslot::archive::{self, zipped};
 use serde_json::{Value, json};
 
 use crate::failure::Failure;
+use crate::output;
 use crate::terminal::harmless;
 
 const EXAMPLES: &str = "\
@@ -56,7 +57,7 @@ enum Part {
 }
 
 pub fn run(args: &EditorArgs) -> Result<(), Failure> {
-    let mut out = stdout().lock();
+    let mut out = output::stdout();
     match args.print {
         Some(Part::Grammar) => writeln!(out, "{:#}", grammar::grammar())?,
         Some(Part::Schema) => write!(out, "{SCHEMA}")?,

@@ -1,6 +1,6 @@
 //! Finds on their way out, to the terminal and into files; and back in, to be merged.
 
-use std::io::{self, Write};
+use std::io::Write;
 use std::path::PathBuf;
 
 use hashslot_core::explore::Quarry;
@@ -9,6 +9,7 @@ use serde::Serialize;
 
 use super::ExploreArgs;
 use crate::failure::Failure;
+use crate::output;
 use crate::studies::{read_text, unreadable};
 use crate::terminal::{Ink, Terminal, harmless};
 use crate::variant::{self, page_of};
@@ -49,7 +50,7 @@ impl<'a> Report<'a> {
         let keep = |folder: &PathBuf| variant::write(folder, &name, &found.lesson);
         let path = self.args.out.as_ref().map(keep).transpose()?;
         let link = self.page.map(|page| format!("{page}#{}", found.fragment));
-        let mut out = io::stdout().lock();
+        let mut out = output::stdout();
         if self.args.json {
             return Ok(writeln!(out, "{}", serde_json::to_string(&Line { found, link })?)?);
         }

@@ -3,13 +3,12 @@
 mod secrets;
 
 use std::ffi::OsString;
-use std::fs::{self, File};
-use std::io::{ErrorKind, Write, stdout};
+use std::fs::{self};
+use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::{Args, Parser, Subcommand, ValueEnum, ValueHint};
-use hashslot::certificates::create_own;
 use hashslot::lessons::{LessonParser, read_lesson};
 use hashslot::profile;
 use hashslot_core::lab::Player;
@@ -21,7 +20,9 @@ use hashslot_core::study::deploy::{NODES_MAX, Plan, compose, kubernetes, script}
 use hashslot_core::world::{Setup, World};
 
 use crate::failure::Failure;
+use crate::file::{self, Mode};
 use crate::terminal::harmless;
+use crate::{errln, output};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -215,16 +216,12 @@ impl What {
 
     fn save(&self, text: &str) -> Result<(), Failure> {
         let Some(path) = &self.out else {
-            return Ok(stdout().write_all(text.as_bytes())?);
+            return Ok(output::stdout().write_all(text.as_bytes())?);
         };
-        let written = match self.secure {
-            // There may be keys in it.
-            true => create_own(path, text.as_bytes()),
-            false => File::create_new(path).and_then(|mut file| file.write_all(text.as_bytes())),
-        };
-        let shown = harmless(&path.display().to_string());
-        written.map_err(|error| Failure::new(format!("{shown} cannot be written: {error}")))?;
-        eprintln!("wrote  {shown}; its first lines say how to use it");
+        // There may be keys in it.
+        file::write(path, text.as_bytes(), if self.secure { Mode::Private } else { Mode::New })?;
+        let shown = file::shown(path);
+        errln!("wrote  {shown}; its first lines say how to use it");
         Ok(())
     }
 
@@ -232,9 +229,7 @@ impl What {
     fn make_room(&self) -> Result<(), Failure> {
         let Some(path) = &self.out else { return Ok(()) };
         let shown = harmless(&path.display().to_string());
-        if path.exists() {
-            return Err(Failure::usage(format!("{shown} exists already: name another file")));
-        }
+        file::check(path, Mode::New)?;
         let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
         folder
             .map_or(Ok(()), fs::create_dir_all)

@@ -1,12 +1,12 @@
 //! What keeps others out: certificates, users, and a password for each of them.
 
-use std::fs::File;
-use std::io::{self, Write};
+use std::io::{self};
 use std::path::Path;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use hashslot::certificates::{AUTHORITY, Certificates, KEY, NODE, create_private};
+use hashslot::file::{self, Mode};
 use hashslot_core::study::deploy::secrets::{ADMIN, SETTINGS, Secrets, USERS};
 
 /// How many random bytes are in a password.
@@ -37,7 +37,8 @@ pub fn make(names: &[String]) -> io::Result<Secrets> {
 pub fn save(secrets: &Secrets, folder: &Path) -> io::Result<()> {
     create_private(folder)?;
     secrets.files().try_for_each(|(name, text)| {
-        File::create_new(folder.join(name))?.write_all(text.as_bytes())
+        file::write(&folder.join(name), text.as_bytes(), Mode::New)
+            .map_err(|failure| io::Error::other(failure.to_string()))
     })
 }
 

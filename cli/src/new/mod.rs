@@ -1,12 +1,13 @@
 //! `hashslot new [FILE]`: writes a small lesson that works, with one example of each kind of block.
 
-use std::fs::File;
-use std::io::{Error, ErrorKind, Write, stdout};
+use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use clap::{Parser, ValueHint};
 
 use crate::failure::Failure;
+use crate::file::{self, Mode};
+use crate::output;
 use crate::terminal::harmless;
 
 const EXAMPLES: &str = "\
@@ -39,16 +40,8 @@ pub fn run(args: &NewArgs) -> Result<(), Failure> {
         path.set_extension("md");
     }
     let shown = harmless(&path.display().to_string());
-    let unwritable = |error: Error| match error.kind() {
-        ErrorKind::AlreadyExists => {
-            Failure::usage(format!("{shown} exists already: name another file"))
-        }
-        _ => Failure::new(format!("{shown} cannot be written: {error}")),
-    };
-    let mut file = File::create_new(&path).map_err(unwritable)?;
-    let lesson = LESSON.replace(TITLE, &title_of(&path));
-    file.write_all(lesson.as_bytes()).map_err(unwritable)?;
-    let mut out = stdout().lock();
+    file::write(&path, LESSON.replace(TITLE, &title_of(&path)).as_bytes(), Mode::New)?;
+    let mut out = output::stdout();
     let named = quoted(&shown);
     writeln!(out, "wrote  {shown}\n")?;
     writeln!(out, "See it in the browser while you write:  hashslot serve {named}")?;

@@ -154,7 +154,7 @@ fn refuse_what_has_no_effect(args: &ReplayArgs) -> Result<(), Failure> {
 fn read(found: &Found) -> Result<Arc<Lesson>, Failure> {
     let lesson = Lesson::parse_bytes(&found.name, &found.bytes);
     lesson.map(Arc::new).map_err(|mistakes| {
-        eprint!("{}", render_all(&mistakes, Terminal::stderr().colour));
+        crate::output::to_stderr(&render_all(&mistakes, Terminal::stderr().colour));
         Failure::usage(format!("{} has mistakes: correct them, then replay it", found.name))
     })
 }

@@ -1,6 +1,6 @@
 //! Where reports go: to standard output as they come, or into a file at the end.
 
-use std::fs::File;
+use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
@@ -8,8 +8,19 @@ use hashslot::compare::{Paint, Report, page};
 
 use super::Form;
 use crate::failure::Failure;
-use crate::file;
+use crate::file::{self, Mode};
+use crate::output;
 use crate::terminal::{Ink, Terminal};
+
+const REPORT: Mode = Mode::Replace("a report of `replay`", &is_report);
+
+/// Whether a file begins like a report in one of the three forms.
+fn is_report(bytes: &[u8]) -> bool {
+    let head = String::from_utf8_lossy(&bytes[..bytes.len().min(4_096)]);
+    let is_text = head.lines().nth(1).is_some_and(|it| it.contains(" ms, compared with "));
+    let is_json = head.starts_with("{\"lesson\":") && head.contains(",\"against\":{\"target\":");
+    is_text || is_json || head.contains("<title>Lessons on a real cluster</title>")
+}
 
 pub struct Output {
     form: Form,
@@ -21,8 +32,13 @@ impl Output {
     /// Checks that the file can be written before anything is started.
     pub fn open(form: Form, file: Option<&Path>) -> Result<Output, Failure> {
         if let Some(path) = file {
+            file::check(path, REPORT)?;
+            let is_new = !path.exists();
             let opened = File::options().append(true).create(true).open(path);
             opened.map_err(|error| unwritable(path, &error))?;
+            if is_new {
+                fs::remove_file(path).map_err(|error| unwritable(path, &error))?;
+            }
         }
         Ok(Output { form, file: file.map(Path::to_owned), reports: Vec::new() })
     }
@@ -47,13 +63,13 @@ impl Output {
                 Form::Text | Form::Json => Ok(()),
             };
         };
-        let written = file::replace(path, self.whole()?.as_bytes());
-        written.or_else(|error| {
+        let written = file::write(path, self.whole()?.as_bytes(), REPORT);
+        written.or_else(|failure| {
             // What was found out must not be lost with the file.
             for report in &self.reports {
                 print(&painted(report, Terminal::stdout()))?;
             }
-            Err(unwritable(path, &error))
+            Err(Failure::usage(format!("{failure}; name another file with --output")))
         })
     }
 
@@ -85,7 +101,7 @@ fn painted(report: &Report, terminal: Terminal) -> String {
 }
 
 fn print(text: &str) -> Result<(), Failure> {
-    let mut out = io::stdout().lock();
+    let mut out = output::stdout();
     out.write_all(text.as_bytes())?;
     Ok(out.flush()?)
 }

@@ -1,17 +1,13 @@
-//! How far a replay is, for a person who waits: one line on standard error, if it is a terminal.
+//! How far a replay is.
 
-use std::io::{self, IsTerminal, Write};
 use std::sync::Arc;
 
 use hashslot::compare::{Pace, lines_of};
+use hashslot::progress;
 use hashslot_core::lesson::Lesson;
 use hashslot_core::world::step::Line;
 
-use crate::terminal::{Ink, Terminal, harmless};
-
 pub struct Progress {
-    is_shown: bool,
-    terminal: Terminal,
     lessons: usize,
     begun: usize,
     lines: usize,
@@ -20,17 +16,14 @@ pub struct Progress {
 
 impl Progress {
     pub fn new(lessons: usize) -> Progress {
-        let (is_shown, terminal) = (io::stderr().is_terminal(), Terminal::stderr());
-        Progress { is_shown, terminal, lessons, begun: 0, lines: 0, done: 0 }
+        Progress { lessons, begun: 0, lines: 0, done: 0 }
     }
 
     pub fn begin(&mut self, lesson: &Arc<Lesson>, pace: Pace) {
         self.begun += 1;
         self.done = 0;
-        if self.is_shown {
-            self.lines = lines_of(lesson, pace).len();
-            self.show(&format!("{}: the nodes are started", lesson.front.title));
-        }
+        self.show(&format!("{}: the nodes are started", lesson.front.title));
+        self.lines = lines_of(lesson, pace).len();
     }
 
     /// A line is about to be done.
@@ -42,21 +35,10 @@ impl Progress {
     }
 
     pub fn end(&self) {
-        self.write("");
+        progress::set("");
     }
 
     fn show(&self, text: &str) {
-        let lesson = format!("lesson {}/{}  ", self.begun, self.lessons);
-        let room = self.terminal.width.saturating_sub(lesson.len() + 1);
-        let text: String = harmless(text).chars().take(room).collect();
-        self.write(&format!("{}{text}", self.terminal.paint(Ink::Dim, &lesson)));
-    }
-
-    fn write(&self, text: &str) {
-        if self.is_shown {
-            // Who does not see how far it is may still read the report.
-            let _ = write!(io::stderr(), "\r\x1b[K{text}");
-            let _ = io::stderr().flush();
-        }
+        progress::set(format!("lesson {}/{}  {text}", self.begun, self.lessons));
     }
 }

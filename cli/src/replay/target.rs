@@ -17,6 +17,7 @@ use hashslot_core::words::quote_arg;
 use hashslot_core::world::World;
 
 use super::{Progress, ReplayArgs};
+use crate::errln;
 use crate::failure::Failure;
 
 /// What may play a lesson.
@@ -228,7 +229,7 @@ fn say_what_is_kept(cluster: &Cluster) {
     let doors = ports.filter_map(|port| cluster.nodes().door(port));
     let doors: Vec<String> = doors.map(|door| door.to_string()).collect();
     let (what, places) = (cluster.nodes().describe(), doors.join(", "));
-    eprintln!("Left running: {what}, at {places}. `hashslot clean` ends them.");
+    errln!("Left running: {what}, at {places}. `hashslot clean` ends them.");
 }
 
 /// A target that cannot be had. If it was broken off, that is why.

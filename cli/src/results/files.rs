@@ -7,6 +7,7 @@ use std::path::Path;
 use hashslot_core::lab::LINK_LEAD;
 use hashslot_core::words::Document;
 
+use crate::errln;
 use crate::failure::Failure;
 use crate::terminal::harmless;
 
@@ -43,7 +44,7 @@ pub fn find(path: &Path) -> Result<Vec<Found>, Failure> {
     for file in files {
         let (student, text) = (name_of(&file, Some(path)), read(&file));
         match &text {
-            Ok(text) if !is_lab(text) => eprintln!("skipped  {student}: it is not a saved lab"),
+            Ok(text) if !is_lab(text) => errln!("skipped  {student}: it is not a saved lab"),
             Ok(_) | Err(_) => found.push(Found { student, text }),
         }
     }

@@ -5,12 +5,12 @@ mod files;
 mod table;
 mod work;
 
-use std::io::stdout;
 use std::path::PathBuf;
 
 use clap::{Parser, ValueHint};
 
 use crate::failure::Failure;
+use crate::output;
 use files::Found;
 use table::Row;
 
@@ -51,7 +51,7 @@ pub fn run(args: &ResultsArgs) -> Result<(), Failure> {
         found.extend(files::find(path)?);
     }
     let rows: Vec<Row> = found.into_iter().map(read).collect();
-    let mut out = stdout().lock();
+    let mut out = output::stdout();
     match (args.csv, args.json) {
         (true, _) => table::write_csv(&rows, &mut out)?,
         (_, true) => table::write_json(&rows, &mut out)?,

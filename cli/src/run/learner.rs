@@ -33,7 +33,7 @@ impl Learner {
         let Learner::Person(input) = self else { return Ok(Typed::Enter) };
         let mut line = String::new();
         let unreadable = |error| Failure::new(format!("the input could not be read: {error}"));
-        if input.read_line(&mut line).map_err(unreadable)? == 0 {
+        if crate::progress::waiting(|| input.read_line(&mut line)).map_err(unreadable)? == 0 {
             return Err(Failure::Left);
         }
         match line.trim() {

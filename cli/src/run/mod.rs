@@ -24,6 +24,7 @@ use hashslot_core::words::Document;
 use crate::failure::Failure;
 use crate::file::RUN_LEAD;
 use crate::lessons::{self, LessonParser, list};
+use crate::output;
 use crate::profile;
 use crate::terminal::Terminal;
 use learner::Learner;
@@ -97,6 +98,6 @@ pub fn run(args: &RunArgs) -> Result<(), Failure> {
 
 /// Shows the mistakes of a file.
 fn shown(mistakes: &[Diagnostic]) -> Failure {
-    eprint!("{}", render_all(mistakes, Terminal::stderr().colour));
+    output::to_stderr(&render_all(mistakes, Terminal::stderr().colour));
     Failure::Shown
 }

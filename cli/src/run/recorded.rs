@@ -1,8 +1,7 @@
 //! `hashslot run FILE` of a run: one that was saved, or recorded with real clients. It is played to
 //! its end, and its digest is compared with the one that stands there.
 
-use std::io::{self, IsTerminal, Write};
-use std::time::{Duration, Instant};
+use std::io::{self, Write};
 
 use hashslot_core::words::Span;
 use hashslot_core::world::Level;
@@ -10,13 +9,13 @@ use hashslot_core::world::session::{Budget, Ending, Loader, Progress, Session};
 use serde::Serialize;
 
 use crate::failure::Failure;
+use crate::output;
 
 /// A longer text is not read.
 const BYTES_MAX: usize = 1 << 30;
 /// How many times as long as in the page a run may last.
 const PATIENCE: u64 = 100;
 /// How often a person is told how far it is.
-const TOLD_EVERY: Duration = Duration::from_millis(200);
 
 /// For whom the report is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,7 +53,7 @@ pub fn play(name: &str, text: &str, form: Form) -> Result<(), Failure> {
     let (session, ending) =
         play_to_end(text).map_err(|error| Failure::usage(format!("{name}: {error}")))?;
     let report = report(name, &session, ending);
-    let mut out = io::stdout().lock();
+    let mut out = output::stdout();
     match form {
         Form::Json => writeln!(out, "{}", serde_json::to_string(&report)?)?,
         Form::Text => tell(&report, ending, &mut out)?,
@@ -69,24 +68,14 @@ fn play_to_end(text: &str) -> Result<(Session, Ending), String> {
     let time_max = |nodes| Session::node_time_max(nodes) * PATIENCE;
     let mut loader = Loader::new(text, Level::Off, Budget::default(), time_max)
         .map_err(|error| error.to_string())?;
-    let is_shown = io::stderr().is_terminal();
-    let mut told = Instant::now();
     loop {
         match loader.play_some().map_err(|error| error.to_string())? {
-            Progress::Left(left) if is_shown && told.elapsed() > TOLD_EVERY => {
-                told = Instant::now();
+            Progress::Left(left) => {
                 let percent = 100 * (text.len() - left) / text.len().max(1);
                 let elapsed = short(loader.session().world().elapsed());
-                // Who does not see how far it is may still read the report.
-                let _ = write!(io::stderr(), "\r\x1b[K{percent} %, {elapsed} of virtual time");
+                crate::progress::set(format!("{percent} %, {elapsed} of virtual time"));
             }
-            Progress::Left(_) => {}
-            Progress::Ended(ending) => {
-                if is_shown {
-                    let _ = write!(io::stderr(), "\r\x1b[K");
-                }
-                return Ok((loader.into_session(), ending));
-            }
+            Progress::Ended(ending) => return Ok((loader.into_session(), ending)),
         }
     }
 }

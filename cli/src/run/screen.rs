@@ -9,6 +9,7 @@ use super::item::{
     Verdict,
 };
 use crate::news;
+use crate::output;
 use crate::prose;
 use crate::terminal::{Ink, Terminal, harmless};
 
@@ -27,7 +28,7 @@ impl Screen {
     }
 
     pub fn show(&mut self, item: &Item) -> io::Result<()> {
-        let mut out = io::stdout().lock();
+        let mut out = output::stdout();
         match self {
             Screen::Json => {
                 serde_json::to_writer(&mut out, item)?;
@@ -49,7 +50,7 @@ impl Screen {
     /// Asks for a line; nothing where nobody reads.
     pub fn prompt(&self, text: &str) -> io::Result<()> {
         let Screen::Text { terminal, .. } = self else { return Ok(()) };
-        let mut out = io::stdout().lock();
+        let mut out = output::stdout();
         write!(out, "{} ", terminal.paint(Ink::Emphasis, text))?;
         out.flush()
     }
@@ -57,7 +58,7 @@ impl Screen {
     /// Says a sentence to the person; nothing where nobody reads.
     pub fn say(&self, text: &str) -> io::Result<()> {
         let Screen::Text { terminal, .. } = self else { return Ok(()) };
-        let mut out = io::stdout().lock();
+        let mut out = output::stdout();
         for line in prose::sentence(text, terminal, "  ") {
             writeln!(out, "{line}")?;
         }

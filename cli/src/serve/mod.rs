@@ -30,6 +30,7 @@ use hashslot_core::world::sentinels::MASTER_NAME;
 use crate::certificates::AUTHORITY;
 use crate::failure::Failure;
 use crate::site;
+use crate::{errln, output};
 pub use answer::POLICY;
 use http::{Guard, Page};
 use redis::{RedisArgs, Served};
@@ -241,19 +242,17 @@ fn greeting(
     lines
 }
 
-/// Says it all at once; whoever has read enough of it may have left, and is served all the same.
+/// Prints the addresses. From here on the server only waits for clients.
 fn say(lines: &[String]) -> Result<(), Failure> {
-    let text = lines.join("\n") + "\n";
-    let mut out = io::stdout();
-    match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
-        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
-        said => Ok(said?),
-    }
+    crate::progress::stop();
+    let mut out = output::stdout();
+    writeln!(out, "{}", lines.join("\n"))?;
+    Ok(out.flush()?)
 }
 
 fn open_browser(args: &ServeArgs, url: &str) {
     if !args.no_open && open::that_detached(url).is_err() {
-        eprintln!("No browser could be opened: open the address above yourself.");
+        errln!("No browser could be opened: open the address above yourself.");
     }
 }
 

@@ -13,6 +13,7 @@ use rustyline::{CompletionType, Config, Editor};
 use super::complete::Assistant;
 use super::sitting::{Reply, Sitting, Then};
 use crate::failure::Failure;
+use crate::output;
 use crate::terminal::{Terminal, harmless};
 
 type LineEditor = Editor<Assistant, MemHistory>;
@@ -110,7 +111,7 @@ impl Pipe {
         }
         let Some(line) = self.ready.pop_front() else { return Ok(Read::End) };
         let line = line.trim();
-        writeln!(io::stdout().lock(), "{}", format!("{prompt}{}", harmless(line)).trim_end())?;
+        writeln!(output::stdout(), "{}", format!("{prompt}{}", harmless(line)).trim_end())?;
         Ok(Read::Line(line.to_owned()))
     }
 

@@ -21,6 +21,7 @@ use hashslot_core::world::session::Session;
 use hashslot_core::world::setup::Setup;
 
 use crate::failure::Failure;
+use crate::output;
 use crate::profile;
 use input::{Input, Read};
 use sitting::{Sitting, Then};
@@ -90,7 +91,7 @@ pub fn run(args: &ShellArgs) -> Result<(), Failure> {
         greet(&sitting)?;
     }
     loop {
-        let line = match input.read(&sitting)? {
+        let line = match crate::progress::waiting(|| input.read(&sitting))? {
             Read::Line(line) => line,
             Read::Nothing => continue,
             Read::End => break,
@@ -98,7 +99,7 @@ pub fn run(args: &ShellArgs) -> Result<(), Failure> {
         let reply = sitting.do_line(&line);
         write_lines(&reply.lines)?;
         input.note(&reply);
-        if reply.then == Then::Leave {
+        if reply.then == Then::Leave || output::is_closed() {
             break;
         }
     }
@@ -152,7 +153,7 @@ fn greet(sitting: &Sitting) -> Result<(), Failure> {
 }
 
 fn write_lines(lines: &[String]) -> Result<(), Failure> {
-    let mut out = io::stdout().lock();
+    let mut out = output::stdout();
     for line in lines {
         writeln!(out, "{line}")?;
     }

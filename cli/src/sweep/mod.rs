@@ -2,7 +2,7 @@
 
 mod table;
 
-use std::io::{self, Write};
+use std::io::Write;
 use std::path::PathBuf;
 
 use clap::{Parser, ValueHint};
@@ -12,6 +12,7 @@ use hashslot_core::words::Span;
 use serde::Serialize;
 
 use crate::failure::Failure;
+use crate::output;
 use crate::profile;
 use crate::studies::{check_csv, complete, save_csv};
 
@@ -93,7 +94,7 @@ pub fn run(args: &SweepArgs) -> Result<(), Failure> {
     let mut sweep = Sweep::new(experiment, &args.values, args.runs).map_err(Failure::usage)?;
     check_csv(args.csv.as_deref(), &sweep.csv())?;
     complete(&mut sweep)?;
-    let mut out = io::stdout().lock();
+    let mut out = output::stdout();
     if args.json {
         for series in sweep.series() {
             let row = Row {

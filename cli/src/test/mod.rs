@@ -22,6 +22,7 @@ use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Diagnostic, ErrorCodes, Finding, Lesson, Version, update};
 use hashslot_core::words::Document;
 
+use crate::errln;
 use crate::failure::Failure;
 use crate::file;
 use crate::lessons::{self, Found};
@@ -129,7 +130,7 @@ pub fn run(args: &TestArgs) -> Result<(), Failure> {
     let codes = if args.accept { ErrorCodes::Accept } else { ErrorCodes::Keep };
     let mut report = Report::new(form, lessons.len());
     for found in &lessons {
-        report.begin(&found.name)?;
+        report.begin(&found.name);
         let outcome = match &found.path {
             Some(path) if args.update => rewrite(found, path, codes)?,
             _ if args.seed.is_some() || args.seeds.is_some() => with_seeds(found, args),
@@ -150,7 +151,7 @@ fn check_needs(path: &Path) {
     let texts: Result<Vec<Text>, String> =
         folder.files().iter().map(|file| folder.read(file)).collect();
     if let Err(said) = texts.and_then(|texts| Course::of_folder(folder.title(), &texts)) {
-        eprintln!("note: {}", harmless(&said));
+        errln!("note: {}", harmless(&said));
     }
 }
 

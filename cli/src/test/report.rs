@@ -2,7 +2,7 @@
 //!
 //! While many lessons are tested a person sees, on standard error, which one it is.
 
-use std::io::{self, IsTerminal, Write};
+use std::io::Write;
 
 use hashslot_core::lesson::{Diagnostic, render_all};
 use serde::Serialize;
@@ -10,6 +10,7 @@ use serde::Serialize;
 use super::difference::{Change, Way};
 use crate::failure::Failure;
 use crate::terminal::{Ink, Terminal, harmless};
+use crate::{errln, output};
 
 /// How one lesson did.
 pub enum Outcome {
@@ -83,23 +84,12 @@ impl Report {
     }
 
     /// Shows a person which lesson is being played.
-    pub fn begin(&mut self, name: &str) -> Result<(), Failure> {
+    pub fn begin(&mut self, name: &str) {
         self.begun += 1;
-        if self.shows_progress() {
-            let shown = harmless(name);
-            write!(io::stderr(), "\r\x1b[K{}/{} {shown}", self.begun, self.all)?;
-        }
-        Ok(())
-    }
-
-    fn shows_progress(&self) -> bool {
-        self.form == Form::Text && self.all > 1 && io::stderr().is_terminal()
+        crate::progress::set(format!("{}/{} {name}", self.begun, self.all));
     }
 
     pub fn add(&mut self, name: &str, outcome: Outcome) -> Result<(), Failure> {
-        if self.shows_progress() {
-            write!(io::stderr(), "\r\x1b[K")?;
-        }
         self.passed += usize::from(outcome.findings().is_empty());
         self.updated += usize::from(!outcome.changes().is_empty());
         match self.form {
@@ -116,7 +106,7 @@ impl Report {
     fn write_text(&self, name: &str, outcome: &Outcome) -> Result<(), Failure> {
         let is_right = outcome.findings().is_empty();
         let ink = if is_right { Ink::Good } else { Ink::Bad };
-        let mut out = io::stdout().lock();
+        let mut out = output::stdout();
         writeln!(out, "{}  {}", self.out.paint(ink, outcome.name()), harmless(name))?;
         for change in outcome.changes() {
             let (sign, ink) = match change.way {
@@ -128,7 +118,7 @@ impl Report {
         }
         out.flush()?;
         if !is_right {
-            write!(io::stderr(), "\n{}\n", render_all(outcome.findings(), self.err.colour))?;
+            errln!("\n{}", render_all(outcome.findings(), self.err.colour));
         }
         Ok(())
     }
@@ -146,7 +136,7 @@ impl Report {
             Form::Text => {
                 let ink = if failed == 0 { Ink::Good } else { Ink::Bad };
                 let text = format!("{} of {} lessons are right", self.passed, self.all);
-                writeln!(io::stdout(), "{}", self.out.paint(ink, &text))?;
+                writeln!(output::stdout(), "{}", self.out.paint(ink, &text))?;
             }
         }
         match failed {
@@ -157,7 +147,7 @@ impl Report {
 }
 
 fn write_row(row: &Row) -> Result<(), Failure> {
-    let mut out = io::stdout().lock();
+    let mut out = output::stdout();
     serde_json::to_writer(&mut out, row)?;
     Ok(writeln!(out)?)
 }

@@ -23,6 +23,7 @@ use super::network::{NODES_MAX, Network};
 use super::pair::{Pair, SETTINGS, Start, Yard};
 use super::sweep::remove_run;
 use super::{archive, interrupt, namespace};
+use crate::errln;
 use crate::live::call::Connection;
 use crate::live::firewall::Firewall;
 use crate::live::nodes::{Afterwards, NODES_CONF, Nodes, Options, Verdict};
@@ -408,7 +409,7 @@ impl Drop for Containers {
         if self.options.afterwards == Afterwards::Remove {
             let removed = self.docker.run(remove_run(&self.yard.api, &self.yard.run));
             if let Err(trouble) = removed {
-                eprintln!("{trouble}; run `hashslot clean`");
+                errln!("{trouble}; run `hashslot clean`");
             }
         }
         interrupt::ended(&self.yard.run);

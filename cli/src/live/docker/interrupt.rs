@@ -14,6 +14,7 @@ use tokio::runtime::Builder;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use super::sweep::remove_run;
+use crate::errln;
 
 /// The runs of this process, and their engines.
 static RUNS: Mutex<BTreeMap<String, Docker>> = Mutex::new(BTreeMap::new());
@@ -60,7 +61,7 @@ fn watch() {
         let all = runs().clone();
         for (run, api) in all {
             if let Err(trouble) = remove_run(&api, &run).await {
-                eprintln!("{trouble}; run `hashslot clean`");
+                errln!("{trouble}; run `hashslot clean`");
             }
         }
         // As a shell says it: ended by this signal.

@@ -40,6 +40,7 @@ use super::judge::{Witness, wait_for};
 use super::tongue::Tongue;
 use super::{Endpoint, LogLine, Trouble};
 use crate::compare::Stage;
+use crate::errln;
 
 /// As many redirects are followed to remove a key.
 const REDIRECTS_MAX: usize = 5;
@@ -256,7 +257,7 @@ impl Drop for Existing {
         let keys: Vec<Bytes> = self.translator.keys().all_real().cloned().collect();
         for key in keys {
             if !matches!(self.about_key("DEL", &key), Some(Reply::Integer(_))) {
-                eprintln!("hashslot: the key {} may still exist: DEL it", quote_arg(&key));
+                errln!("hashslot: the key {} may still exist: DEL it", quote_arg(&key));
             }
         }
     }

@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use hashslot_core::world::session::{Scribe, Session};
 
 use super::status::RecordStatus;
+use crate::errln;
 use crate::failure::Failure;
 use crate::file::set_aside;
 
@@ -32,7 +33,7 @@ impl Record {
         let old = set_aside(path)
             .map_err(|why| Failure::new(format!("{why}; name another file with --record")))?;
         if let Some(old) = old {
-            eprintln!("hashslot: the old record is now called {}", old.display());
+            errln!("hashslot: the old record is now called {}", old.display());
         }
         let file = File::create(path).map_err(|error| {
             let path = path.display();

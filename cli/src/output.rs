@@ -1,0 +1,61 @@
+//! Standard output and standard error. All printing goes through this module.
+//!
+//! A closed pipe is no error: what follows is discarded, and the command ends with its own exit
+//! code. Any other failure of standard output is an error. Standard error never fails, since a
+//! failure could not be reported anywhere.
+
+use std::io::{self, ErrorKind, Write};
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use crate::progress;
+
+static IS_CLOSED: AtomicBool = AtomicBool::new(false);
+
+/// Standard output.
+#[derive(Debug)]
+pub struct Stdout(());
+
+pub fn stdout() -> Stdout {
+    Stdout(())
+}
+
+/// Whether the reader of standard output has gone. A command without an end of its own stops then.
+pub fn is_closed() -> bool {
+    IS_CLOSED.load(Ordering::Relaxed)
+}
+
+impl Write for Stdout {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        unless_closed(|out| out.write_all(bytes)).map(|()| bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        unless_closed(Write::flush)
+    }
+}
+
+fn unless_closed(write: impl FnOnce(&mut io::Stdout) -> io::Result<()>) -> io::Result<()> {
+    if is_closed() {
+        return Ok(());
+    }
+    match progress::hidden(|| write(&mut io::stdout())) {
+        Err(error) if error.kind() == ErrorKind::BrokenPipe => {
+            IS_CLOSED.store(true, Ordering::Relaxed);
+            Ok(())
+        }
+        written => written,
+    }
+}
+
+/// Writes to standard error.
+pub fn to_stderr(text: &str) {
+    progress::hidden(|| _ = io::stderr().write_all(text.as_bytes()));
+}
+
+/// `eprintln!` that does not panic.
+#[macro_export]
+macro_rules! errln {
+    ($($part:tt)*) => {
+        $crate::output::to_stderr(&(format!($($part)*) + "\n"))
+    };
+}
