@@ -15,7 +15,6 @@ use crate::output;
 const BYTES_MAX: usize = 1 << 30;
 /// How many times as long as in the page a run may last.
 const PATIENCE: u64 = 100;
-/// How often a person is told how far it is.
 
 /// For whom the report is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
