@@ -46,6 +46,8 @@ pub fn write(module: &Module) -> Result<()> {
     let texts = assets.into_iter().chain(lessons);
     let mut files: BTreeMap<_, _> = texts.map(|(name, text)| (name, text.into_bytes())).collect();
     files.insert("hashslot_bg.wasm".into(), with_build_section(&module.wasm, &build));
+    // Without it, GitHub Pages would turn the lessons into HTML.
+    files.insert(".nojekyll".into(), Vec::new());
     sync(&root().join("target/site"), &files)
 }
 

@@ -3,6 +3,7 @@
 //! Browsers keep the files of one build together, so a site with other lessons is another build:
 //! every file names it anew.
 
+use hashslot_core::lab::own_key;
 use hashslot_core::words::Digest;
 use serde_json::json;
 
@@ -11,6 +12,10 @@ use crate::site;
 
 /// Where the texts lie, beside the page.
 pub const TEXTS: &str = "course";
+/// Without this file, GitHub Pages would turn the lessons into HTML.
+pub const NO_JEKYLL: &str = ".nojekyll";
+/// In `sw.js`, this precedes the paths of all lessons, which are separated by spaces.
+pub const LESSONS_LEAD: &str = "const LESSONS = \"";
 /// How long the name of a build is.
 const BUILD_LENGTH: usize = 16;
 
@@ -19,11 +24,12 @@ pub type File = (String, Vec<u8>);
 
 /// The page as it is, with the lessons that come with the program.
 pub fn page() -> Vec<File> {
-    site::FILES.iter().map(|file| (file.name.to_owned(), file.plain.to_vec())).collect()
+    let files = site::FILES.iter().filter(|file| file.name != NO_JEKYLL);
+    files.map(|file| (file.name.to_owned(), file.plain.to_vec())).collect()
 }
 
-/// The page with other lessons.
-pub fn with_course(course: &Course, texts: &[Text]) -> Vec<File> {
+/// The page with other lessons. `originals` are the same lessons with their notes.
+pub fn with_course(course: &Course, texts: &[Text], originals: &[Text]) -> Vec<File> {
     let mut files = page();
     let old = site::build();
     let mut digest = Digest::new();
@@ -41,15 +47,21 @@ pub fn with_course(course: &Course, texts: &[Text]) -> Vec<File> {
             "lessons.html" => *bytes = course.page(&build).into_bytes(),
             "worlds.json" => {
                 let first = format!("file={}", address(&texts[0].file));
-                let offer = json!({ "served": false, "first": first, "course": outline(texts) });
+                let mut lessons = outline(texts);
+                // Earlier releases published the notes, which changed the lesson's key.
+                for (index, (text, original)) in texts.iter().zip(originals).enumerate() {
+                    if text.source != original.source {
+                        lessons[index]["former_key"] = own_key(&original.source).into();
+                    }
+                }
+                let offer = json!({ "served": false, "first": first, "course": lessons });
                 *bytes = offer.to_string().into_bytes();
             }
             // Where there is no network, the texts and their outline are needed, too.
             "sw.js" => {
-                let lead = "const LESSONS = \"";
                 let text = String::from_utf8_lossy(bytes);
-                let more = format!("{lead}worlds.json {} ", paths.join(" "));
-                *bytes = text.replacen(lead, &more, 1).into_bytes();
+                let more = format!("{LESSONS_LEAD}worlds.json {} ", paths.join(" "));
+                *bytes = text.replacen(LESSONS_LEAD, &more, 1).into_bytes();
             }
             _ => {}
         }

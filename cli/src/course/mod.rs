@@ -3,10 +3,15 @@
 //! It is the one that comes with the program, or the lessons of a folder. `texts` reads that
 //! folder; `page` writes the course page, with the index of `search`; `bundle` has the files of a
 //! site; `publish` is the command `hashslot site`, and `scorm` its package for learning platforms.
+//! Before it publishes, `references` checks pictures and links, and `notes` removes the notes for
+//! the teacher. `directory` writes the result.
 
 mod bundle;
+mod directory;
+mod notes;
 mod page;
 mod publish;
+mod references;
 mod scorm;
 mod search;
 mod texts;
@@ -18,7 +23,9 @@ use hashslot_core::lesson::{FrontMatter, Lesson};
 use hashslot_core::words::nearest;
 use serde_json::{Value, json};
 
+pub use notes::without_notes;
 pub use publish::{SiteArgs, run};
+pub use references::broken_references;
 pub use texts::{Folder, Text, address};
 
 /// Lessons in the order in which students take them.

@@ -1,20 +1,19 @@
 //! `hashslot site FOLDER --out DIR`: a web site with the lessons of a folder, and the lab inside.
 //! With `--scorm`, the same as a package for a learning platform.
 
-use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Parser, ValueHint};
-use hashslot_core::lesson::{Lesson, render_all};
+use hashslot_core::lab::Player;
+use hashslot_core::lesson::{Diagnostic, Lesson, render_all};
+use hashslot_core::view::counted;
 
-use super::bundle::{self, File, TEXTS};
-use super::{Course, Folder, Text, scorm};
-use crate::archive;
+use super::{Course, Folder, Text, broken_references, bundle, directory, scorm, without_notes};
 use crate::failure::Failure;
-use crate::output;
-use crate::site;
-use crate::terminal::{Terminal, harmless};
+use crate::file::shown;
+use crate::terminal::Terminal;
+use crate::{archive, output, progress, site};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -24,15 +23,13 @@ Examples:
   python3 -m http.server -d public      look at it on your own computer
 
 Copy the folder to any web server; it also works in a folder of a larger site. The first heading of
-a README.md among your lessons is the title of the site.
+a README.md among your lessons is the title of the site. Each lesson must pass `hashslot test`.
+Comments in your lessons, such as notes for teachers, are left out.
 
 Exit codes:
   0  the site is written
   1  a lesson has a mistake, or the site could not be written
   2  there are no lessons, or the command line could not be understood";
-
-/// A file that only a site of ours has.
-const MARK: &str = "hashslot_bg.wasm";
 
 #[derive(Debug, Parser)]
 #[command(after_help = EXAMPLES, group = ArgGroup::new("where").required(true))]
@@ -54,46 +51,33 @@ pub fn run(args: &SiteArgs) -> Result<(), Failure> {
     }
     let (course, files) = match &args.folder {
         Some(folder) => {
-            let texts = read(folder)?;
+            let originals = read(folder)?;
+            let for_students =
+                |text: &Text| Text { file: text.file.clone(), source: without_notes(&text.source) };
+            let texts: Vec<Text> = originals.iter().map(for_students).collect();
             let title = Folder::new(folder).title();
             let course = Course::of_folder(title, &texts).map_err(Failure::new)?;
-            let files = bundle::with_course(&course, &texts);
+            let files = bundle::with_course(&course, &texts, &originals);
             (course, files)
         }
         None => (Course::of_shelf(), bundle::page()),
     };
-    let count = course.entries.len();
+    let lessons = counted(course.entries.len() as u64, "lesson");
     let mut out = output::stdout();
     if let Some(path) = &args.out {
-        write_folder(path, &files)?;
-        writeln!(out, "wrote  {}: {count} lessons, and the lab\n", shown(path))?;
+        directory::write(path, &files)?;
+        writeln!(out, "wrote  {}: {lessons}, and the lab\n", shown(path))?;
         writeln!(out, "Look at it:  python3 -m http.server -d {}", shown(path))?;
     }
     if let Some(path) = &args.scorm {
-        archive::write(path, &scorm::package(&course, files))?;
-        writeln!(out, "wrote  {}: {count} lessons, and the lab\n", shown(path))?;
+        archive::write(path, &scorm::package(&course, files)?)?;
+        writeln!(out, "wrote  {}: {lessons}, and the lab\n", shown(path))?;
         writeln!(out, "Upload it to your learning platform as a SCORM package")?;
     }
     Ok(())
 }
 
-fn write_folder(out: &Path, files: &[File]) -> Result<(), Failure> {
-    make_room(out)?;
-    for (name, bytes) in files {
-        let path = out.join(name);
-        let folder = path.parent().unwrap_or(out);
-        fs::create_dir_all(folder).and_then(|()| fs::write(&path, bytes)).map_err(|error| {
-            Failure::new(format!("{} cannot be written: {error}", shown(&path)))
-        })?;
-    }
-    Ok(())
-}
-
-fn shown(path: &Path) -> String {
-    harmless(&path.display().to_string())
-}
-
-/// All lessons of a folder, if none has a mistake.
+/// All lessons of a folder, if each passes its test.
 fn read(path: &Path) -> Result<Vec<Text>, Failure> {
     let folder = Folder::new(path);
     let files = folder.files();
@@ -105,34 +89,40 @@ fn read(path: &Path) -> Result<Vec<Text>, Failure> {
     }
     let mut texts = Vec::new();
     let mut mistakes = Vec::new();
-    for file in files {
-        let text = folder.read(&file).map_err(|why| Failure::new(format!("{file}: {why}")))?;
-        mistakes.extend(Lesson::parse(&file, &text.source).err().into_iter().flatten());
+    for (index, file) in files.iter().enumerate() {
+        progress::set(format!("{}/{} {file}", index + 1, files.len()));
+        let text = folder.read(file).map_err(|why| Failure::new(format!("{file}: {why}")))?;
+        mistakes.extend(test(&path.join(file).display().to_string(), &text.source));
+        mistakes.extend(broken_references(&path.join(file)));
         texts.push(text);
     }
-    match mistakes.is_empty() {
-        true => Ok(texts),
-        false => {
-            output::to_stderr(&render_all(&mistakes, Terminal::stderr().colour));
-            Err(Failure::Shown)
-        }
+    if mistakes.is_empty() {
+        return Ok(texts);
     }
+    output::to_stderr(&(render_all(&mistakes, Terminal::stderr().colour) + "\n"));
+    Err(Failure::new("nothing was published: correct these mistakes first"))
 }
 
-/// Makes sure that nothing of somebody else is in the way, and deletes the texts of an older site.
-fn make_room(out: &Path) -> Result<(), Failure> {
-    let is_empty = fs::read_dir(out).map_or(true, |mut entries| entries.next().is_none());
-    if !is_empty && !out.join(MARK).is_file() {
-        return Err(Failure::usage(format!(
-            "{} is no site of hashslot and not empty: name a new folder",
-            shown(out)
-        )));
-    }
-    let old = fs::read_dir(out.join(TEXTS)).into_iter().flatten().flatten();
-    let old = old.map(|entry| entry.path()).filter(|path| path.extension() == Some("md".as_ref()));
-    for path in old {
-        let stays = |error| Failure::new(format!("{} cannot be deleted: {error}", shown(&path)));
-        fs::remove_file(&path).map_err(stays)?;
-    }
-    Ok(())
+/// The mistakes of a lesson, or of the first of its variants that fails.
+fn test(name: &str, source: &str) -> Vec<Diagnostic> {
+    let lesson = match Lesson::parse(name, source) {
+        Ok(lesson) => lesson,
+        Err(mistakes) => return mistakes,
+    };
+    let of_variant = |row: usize| {
+        let mut found = Lesson::parse(name, &lesson.variant(row)).map_or_else(|it| it, play);
+        let words = lesson.front.variants[row].join(", ");
+        found.iter_mut().for_each(|one| one.message.push_str(&format!(", with {words}")));
+        found
+    };
+    let variants = (1..lesson.variant_count()).map(of_variant);
+    let mut all = std::iter::once(play(lesson.clone())).chain(variants);
+    all.find(|found| !found.is_empty()).unwrap_or_default()
+}
+
+fn play(lesson: Lesson) -> Vec<Diagnostic> {
+    let player = Player::test(lesson.into());
+    // As in `hashslot test`, a reworded explanation is no mistake.
+    let mistakes = player.findings().iter().filter(|finding| !finding.is_wording());
+    mistakes.map(|finding| finding.diagnostic(player.lesson())).collect()
 }

@@ -3,35 +3,69 @@
 //!
 //! A platform shows a page of the package in a frame, and gives it an object through which the page
 //! tells how far the student is. That page is `scorm.html`: it shows the lab in a frame of its own,
-//! and `scorm.js` counts the finished lessons. So the lab itself knows nothing of platforms.
+//! and `scorm.js` reports the finished lessons. The lab only knows whose progress it stores.
 
-use super::Course;
+use hashslot_core::words::Digest;
+use serde_json::{Value, json};
+
 use super::bundle::File;
 use super::page::escaped;
+use super::{Course, Entry};
 use crate::archive::zipped;
+use crate::failure::Failure;
 
 const SCRIPT: &str = include_str!("scorm.js");
+/// `cmi.suspend_data` holds 4096 characters, and a finished lesson needs 8 of them.
+const LESSONS_MAX: usize = 500;
 
 /// The package, as the bytes of a ZIP file.
-pub fn package(course: &Course, mut files: Vec<File>) -> Vec<u8> {
+pub fn package(course: &Course, mut files: Vec<File>) -> Result<Vec<u8>, Failure> {
+    if course.entries.len() > LESSONS_MAX {
+        let said = format!("a SCORM package holds at most {LESSONS_MAX} lessons: split the course");
+        return Err(Failure::new(said));
+    }
     files.push(("scorm.html".to_owned(), frame(course).into_bytes()));
     files.push(("scorm.js".to_owned(), SCRIPT.as_bytes().to_vec()));
     files.push(("imsmanifest.xml".to_owned(), manifest(course, &files).into_bytes()));
-    zipped(&files)
+    Ok(zipped(&files))
 }
 
 fn frame(course: &Course) -> String {
     let title = escaped(&course.title);
-    let keys: Vec<String> = course.entries.iter().map(|entry| escaped(&entry.key)).collect();
+    let lessons: Value = course.entries.iter().map(|entry| describe(entry, course)).collect();
     format!(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"lessons\" content=\"{}\">\n<title>{title}</title>\n\
          <link rel=\"stylesheet\" href=\"lab.css\">\n\
          <script type=\"module\" src=\"scorm.js\"></script>\n</head>\n\
-         <body class=\"platform\"><iframe src=\"index.html\" title=\"{title}\"></iframe></body>\n\
+         <body class=\"platform\"><p id=\"earlier\" hidden>This browser has older progress \
+         without a student's name. It does not count for your score. \
+         <a href=\"lessons.html\" target=\"_blank\">Open it in a new tab</a></p></body>\n\
          </html>\n",
-        keys.join(" ")
+        escaped(&lessons.to_string())
     )
+}
+
+/// A lesson for `scorm.js`. Its key changes with every edit, so the platform knows it by two ids:
+/// one of its file name and one of its title. It stays finished while either is unchanged.
+/// Platforms store these ids, so their derivation must never change.
+fn describe(entry: &Entry, course: &Course) -> Value {
+    let others = || course.entries.iter().filter(|other| !std::ptr::eq(*other, entry));
+    let is_unique = |title: &&String| others().all(|it| !it.variant_titles.contains(*title));
+    let titles: Vec<&String> = entry.variant_titles.iter().filter(is_unique).collect();
+    // The name has no number, so that a lesson can move within the course.
+    let is_shared = others().any(|other| other.name == entry.name);
+    let mut ids = vec![id("file", if is_shared { &entry.address } else { &entry.name })];
+    if titles.contains(&&entry.title) {
+        ids.push(id("title", &entry.title));
+    }
+    json!({ "key": entry.key, "ids": ids, "titles": titles })
+}
+
+fn id(kind: &str, text: &str) -> String {
+    let mut digest = Digest::new();
+    digest.bytes(format!("{kind} {text}").as_bytes());
+    format!("{:08x}", digest.value() >> 32)
 }
 
 /// What is in the package, and what the platform shows first.
@@ -56,14 +90,35 @@ fn manifest(course: &Course, files: &[File]) -> String {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
     use std::io::Cursor;
 
     use super::*;
+    use crate::course::Text;
+
+    /// Lessons of one name and one title.
+    fn namesakes(count: usize) -> Course {
+        let source = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A\nminutes: 5\n\
+            misconception: M\ncluster: { masters: 3 }\n---\n";
+        let text = |at| Text { file: format!("{at}-part.md"), source: format!("{source}{at}") };
+        Course::of_folder("Mine".to_owned(), &Vec::from_iter((0..count).map(text))).unwrap()
+    }
+
+    #[test]
+    fn lessons_share_no_id_and_no_title() {
+        let course = namesakes(LESSONS_MAX);
+        let lessons = Vec::from_iter(course.entries.iter().map(|it| describe(it, &course)));
+        assert!(lessons.iter().all(|it| it["titles"] == json!([]) && it["ids"][1].is_null()));
+        let ids: BTreeSet<&str> = lessons.iter().filter_map(|it| it["ids"][0].as_str()).collect();
+        assert_eq!(ids.len(), LESSONS_MAX);
+        assert!("1:".len() + ids.iter().map(|id| id.len()).sum::<usize>() <= 4096);
+        assert!(package(&namesakes(LESSONS_MAX + 1), Vec::new()).is_err());
+    }
 
     #[test]
     fn the_package_names_every_file_that_it_has() {
         let files = vec![("a&b.md".to_owned(), b"text".to_vec())];
-        let bytes = package(&Course::of_shelf(), files);
+        let bytes = package(&Course::of_shelf(), files).unwrap();
         let mut package = zip::ZipArchive::new(Cursor::new(bytes)).unwrap();
         let manifest =
             std::io::read_to_string(package.by_name("imsmanifest.xml").unwrap()).unwrap();

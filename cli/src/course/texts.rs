@@ -88,29 +88,47 @@ impl Folder {
         }
         let bytes = fs::read(&path).map_err(|error| error.to_string())?;
         let document = Document::read(&bytes).map_err(|error| error.to_string())?;
-        let text = with_pictures(&document.text, |address| self.picture(address));
+        let text = with_pictures(&document.text, |address| self.picture(address).ok());
         let source = with_links(&text, |address| self.link(address));
         Ok(Text { file: file.to_owned(), source })
     }
 
-    /// A picture in the folder or below it. A lesson from somebody else gets no other file.
-    fn picture(&self, address: &str) -> Option<(&'static str, String)> {
-        let kind = kind_of_picture(address)?;
-        let address = percent_decode_str(address).decode_utf8().ok()?;
-        let file = self.0.join(&*address).canonicalize().ok()?;
-        let is_beside = file.starts_with(self.0.canonicalize().ok()?);
-        let is_small = is_beside && fs::metadata(&file).ok()?.len() <= Lesson::SIZE_MAX as u64;
-        let bytes = is_small.then(|| fs::read(&file).ok())??;
-        Some((kind, STANDARD.encode(bytes)))
+    /// The kind and the base64 of a picture in the folder or below it; a lesson from somebody else
+    /// gets no other file. The error is what is wrong with the picture, and what to do.
+    pub(super) fn picture(&self, address: &str) -> Result<(&'static str, String), PictureError> {
+        let missing = ("is missing", "put the file beside the lesson, or correct its name");
+        let unreadable = ("cannot be read", "check the file's permissions");
+        let name = percent_decode_str(address).decode_utf8().map_err(|_| missing)?;
+        let file = self.0.join(&*name).canonicalize().map_err(|_| missing)?;
+        if !self.0.canonicalize().is_ok_and(|folder| file.starts_with(folder)) {
+            return Err(("is outside the lesson's folder", "copy it into that folder"));
+        }
+        let unknown = ("has a format that lessons cannot show", "use PNG, JPEG, GIF, WebP or SVG");
+        let kind = kind_of_picture(address).ok_or(unknown)?;
+        if fs::metadata(&file).map_err(|_| unreadable)?.len() > Lesson::SIZE_MAX as u64 {
+            return Err(("is larger than 1 MB", "make it smaller"));
+        }
+        Ok((kind, STANDARD.encode(fs::read(&file).map_err(|_| unreadable)?)))
+    }
+
+    pub(super) fn has_file(&self, path: &str) -> bool {
+        self.0.join(path).is_file()
     }
 
     /// Another lesson of the folder; the page shows it from its beginning.
     fn link(&self, to: &str) -> Option<String> {
-        let file = to.split(['#', '?']).next()?;
-        let file =
-            percent_decode_str(file.strip_prefix("./").unwrap_or(file)).decode_utf8().ok()?;
+        let file = linked_file(to)?;
         self.has_lesson(&file).then(|| format!("#file={}", address(&file)))
     }
+}
+
+type PictureError = (&'static str, &'static str);
+
+/// The decoded path of a link, without `./`, query and fragment.
+pub(super) fn linked_file(to: &str) -> Option<String> {
+    let file = to.split(['#', '?']).next()?;
+    let file = percent_decode_str(file.strip_prefix("./").unwrap_or(file)).decode_utf8().ok()?;
+    Some(file.into_owned())
 }
 
 #[cfg(test)]

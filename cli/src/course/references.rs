@@ -1,0 +1,76 @@
+//! Finds the pictures and lessons that a lesson refers to, and that its readers would not get.
+
+use std::fs;
+use std::path::Path;
+
+use hashslot_core::lab::Shelf;
+use hashslot_core::lesson::{Diagnostic, Lesson};
+use hashslot_core::words::{TextError, nearest};
+use pulldown_cmark::{Event, Tag};
+
+use super::Folder;
+use super::notes::{body_start, parser};
+use super::texts::linked_file;
+
+/// A diagnostic for each missing picture and each link to a missing lesson in a lesson file.
+/// A file that does not parse has none; the caller reports its mistakes.
+pub fn broken_references(path: &Path) -> Vec<Diagnostic> {
+    // A pipe cannot be read twice, and has no folder.
+    let bytes = path.is_file().then(|| fs::read(path).ok()).flatten().unwrap_or_default();
+    let Ok(lesson) = Lesson::parse_bytes(&path.display().to_string(), &bytes) else {
+        return Vec::new();
+    };
+    let folder = Folder::of(path);
+    let source = &lesson.source;
+    let start = body_start(source);
+    let mut found = Vec::new();
+    for (event, range) in parser(&source[start..]).into_offset_iter() {
+        let written = &source[start..][range.clone()];
+        let problem = match event {
+            Event::Start(Tag::Image { dest_url, .. }) if is_local(&dest_url) => {
+                picture_problem(&folder, &dest_url, written)
+            }
+            Event::Start(Tag::Link { dest_url, .. }) if is_local(&dest_url) => {
+                link_problem(&folder, &dest_url)
+            }
+            _ => None,
+        };
+        let Some((message, help)) = problem else { continue };
+        let before = &source[..start + range.start];
+        let column = before.chars().rev().take_while(|&c| c != '\n').count() + 1;
+        let length = written.lines().next().unwrap_or_default().chars().count();
+        let line = before.matches('\n').count() + 1;
+        found.push(lesson.diagnostic(line, TextError::new(column, length, message, help)));
+    }
+    found
+}
+
+fn is_local(address: &str) -> bool {
+    let path = address.split(['#', '?']).next().unwrap_or_default();
+    !path.is_empty() && !path.contains(':') && !path.starts_with("//")
+}
+
+/// Message and help, unless [`Folder::read`] embeds the picture.
+fn picture_problem(folder: &Folder, address: &str, written: &str) -> Option<(String, String)> {
+    let (problem, help) = match folder.picture(address) {
+        Ok(_) if written.contains(address) => return None,
+        Ok(_) => ("cannot be included from here", "write its address here: ![text](address)"),
+        Err(error) => error,
+    };
+    Some((format!("the picture `{address}` {problem}"), help.to_owned()))
+}
+
+/// Message and help, if the link names a Markdown file that is neither there nor built in.
+fn link_problem(folder: &Folder, address: &str) -> Option<(String, String)> {
+    let file = linked_file(address)?;
+    let is_markdown = file.to_ascii_lowercase().ends_with(".md");
+    if !is_markdown || folder.has_file(&file) || Shelf::linked(address).is_some() {
+        return None;
+    }
+    let files = folder.files();
+    let help = match nearest(&file, files.iter().map(String::as_str)) {
+        Some(near) => format!("did you mean `{near}`?"),
+        None => "put that lesson into the same folder, or remove the link".to_owned(),
+    };
+    Some((format!("this link leads to `{file}`, but there is no such lesson"), help))
+}
