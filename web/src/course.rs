@@ -15,6 +15,8 @@ use crate::texts;
 pub struct Entry {
     /// What its progress is stored under.
     pub key: String,
+    /// Its key in releases that published the notes for the teacher, if it has any.
+    pub former_key: Option<String>,
     /// The URL fragment that opens it.
     pub address: String,
     pub title: String,
@@ -28,6 +30,12 @@ struct Offered {
     course: Vec<Entry>,
 }
 
+/// The lessons that `worlds.json` lists; none on a site with the built-in course.
+pub async fn load() -> Vec<Entry> {
+    let text = texts::load("worlds.json").await.unwrap_or_default();
+    serde_json::from_str(&text).map(|Offered { course }| course).unwrap_or_default()
+}
+
 /// The lessons in the order of the course: those that `worlds.json` lists, or else the built-in
 /// ones.
 #[hook]
@@ -35,16 +43,12 @@ pub fn use_course(built_in: &Rc<Vec<Shelved>>) -> Rc<Vec<Entry>> {
     let own = use_state_eq(Rc::<Vec<Entry>>::default);
     let setter = own.setter();
     use_effect_with((), move |()| {
-        spawn_local(async move {
-            let text = texts::load("worlds.json").await.unwrap_or_default();
-            if let Ok(Offered { course }) = serde_json::from_str(&text) {
-                setter.set(Rc::new(course));
-            }
-        });
+        spawn_local(async move { setter.set(Rc::new(load().await)) });
     });
     let built_in = use_memo(built_in.clone(), |lessons| {
         let entry = |lesson: &Shelved| Entry {
             key: lesson.id.clone(),
+            former_key: None,
             address: format!("lesson={}", lesson.id),
             title: lesson.title.clone(),
             about: lesson.about.clone(),

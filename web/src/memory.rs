@@ -4,18 +4,22 @@
 //! opening a link. Lessons that come with the program are kept by their ids; those of one's own by
 //! what is in them, the last few of them. A browser that keeps nothing (a private window, a frame
 //! without storage) just begins anew each time.
+//!
+//! Every key has the prefix of this site and student, which `web/static/storage.js` defines.
 
-use gloo::utils::{history, window};
+use gloo::utils::{document_element, history, window};
 use wasm_bindgen::JsValue;
 use web_sys::Storage;
 
 use crate::model::Arrival;
 
-const LAST: &str = "hashslot last";
-const THEME: &str = "hashslot theme";
-const LESSON: &str = "hashslot lesson ";
+const LAST: &str = "last";
+const THEME: &str = "theme";
+const LESSON: &str = "lesson ";
+/// The keys of the lessons that a learning platform knows as finished, separated by spaces.
+const FINISHED: &str = "finished";
 /// The lessons of one's own: a line with key and title for each, the newest first.
-const OWN: &str = "hashslot own";
+const OWN: &str = "own";
 const OWN_MAX: usize = 40;
 /// How the key of a lesson begins that does not come with the program.
 pub const OWN_LEAD: &str = "own-";
@@ -28,18 +32,27 @@ fn storage() -> Option<Storage> {
     window().local_storage().ok().flatten()
 }
 
+fn prefixed(key: &str) -> String {
+    document_element().get_attribute("data-storage").unwrap_or_default() + key
+}
+
+/// Marks a history entry as one student's: the next student in the tab can go back to it.
+fn owner() -> String {
+    if document_element().has_attribute("data-student") { prefixed("") } else { String::new() }
+}
+
 fn get(key: &str) -> Option<String> {
-    storage()?.get_item(key).ok().flatten()
+    storage()?.get_item(&prefixed(key)).ok().flatten()
 }
 
 /// Whether it is kept: a storage that is full or forbidden keeps nothing.
 fn set(key: &str, value: &str) -> bool {
-    storage().is_some_and(|storage| storage.set_item(key, value).is_ok())
+    storage().is_some_and(|storage| storage.set_item(&prefixed(key), value).is_ok())
 }
 
 fn remove(key: &str) {
     // What cannot be removed was never there.
-    storage().and_then(|storage| storage.remove_item(key).ok());
+    storage().and_then(|storage| storage.remove_item(&prefixed(key)).ok());
 }
 
 fn key_of(lesson: &str) -> String {
@@ -100,6 +113,11 @@ pub fn own_lessons() -> Vec<(String, String)> {
     lines.map(|(key, title)| (key.to_owned(), title.to_owned())).collect()
 }
 
+/// Whether a learning platform knows the lesson as finished, perhaps from another computer.
+pub fn is_finished_on_platform(lesson: &str) -> bool {
+    get(FINISHED).is_some_and(|keys| keys.split(' ').any(|key| key == lesson))
+}
+
 /// The lesson that was open last.
 pub fn last_lesson() -> Option<String> {
     get(LAST)
@@ -123,13 +141,14 @@ pub fn remember<'a>(known: impl Iterator<Item = &'a (String, String)>) {
 /// Keeps the place with this entry of the browser's history: for a reload, also without storage.
 pub fn keep_here(link: &str, arrival: &Arrival) {
     let lead = if *arrival == Arrival::Visit { VISIT } else { "" };
+    let place = format!("{}{lead}{link}", owner());
     // Some browsers allow this a hundred times in half a minute; the next time will do.
-    history().replace_state(&JsValue::from_str(&format!("{lead}{link}")), "").ok();
+    history().replace_state(&JsValue::from_str(&place), "").ok();
 }
 
 /// The place that was kept with this entry of the browser's history.
 pub fn place_here() -> Option<(String, Arrival)> {
-    let place = history().state().ok()?.as_string()?;
+    let place = history().state().ok()?.as_string()?.strip_prefix(&owner())?.to_owned();
     Some(match place.strip_prefix(VISIT) {
         Some(link) => (link.to_owned(), Arrival::Visit),
         None => (place, Arrival::Resumed),

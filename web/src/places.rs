@@ -14,6 +14,7 @@ use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::asker::{Asker, Came};
+use crate::course;
 use crate::lab::{Answer, Ask, LINK_LEAD, Lesson, LessonState, RunnerAsk, Shown};
 use crate::memory::{self, OWN_LEAD, Progress};
 use crate::model::{Action, Arrival, Model};
@@ -83,7 +84,7 @@ pub fn go(asked: &str, asker: &Asker) {
 
 fn open_place(asked: &str, asker: &Asker) {
     if asked.starts_with(LINK_LEAD) {
-        return open_text("link".to_owned(), asked.to_owned(), asker, |_| ());
+        return open_text("link".to_owned(), asked.to_owned(), None, asker, |_| ());
     }
     if let Some(file) = beside(asked) {
         return open_beside(file.to_owned(), asker.clone());
@@ -106,9 +107,11 @@ fn open_place(asked: &str, asker: &Asker) {
 
 fn open_beside(file: String, asker: Asker) {
     spawn_local(async move {
+        let entry = course::load().await.into_iter().find(|it| beside(&it.address) == Some(&file));
+        let former_key = entry.and_then(|entry| entry.former_key);
         let file = format!("{file}.md");
         match texts::load(&format!("course/{file}")).await {
-            Ok(source) => open_text(file, source, &asker, |_| ()),
+            Ok(source) => open_text(file, source, former_key, &asker, |_| ()),
             Err(_) => {
                 let hint = format!("There is no lesson \"{file}\" here. Choose another one:");
                 refuse(hint, &asker);
@@ -155,7 +158,7 @@ pub fn resume(link: String, arrival: Arrival, instead: Ask, asker: &Asker) {
 /// Opens a file. From now on the address names it, so that every other address can be gone to.
 pub fn open_file(file: String, source: String, asker: &Asker) {
     let namer = asker.clone();
-    open_text(file, source, asker, move |own| {
+    open_text(file, source, None, asker, move |own| {
         let address = own.map(|key| format!("lesson={key}")).unwrap_or_default();
         worlds::rename(&address);
         namer.come_to(&address);
@@ -164,10 +167,12 @@ pub fn open_file(file: String, source: String, asker: &Asker) {
 
 /// Opens a text: a lesson, a run, or a lab that somebody shared. If nothing was done in it yet, the
 /// person goes on where they left it; else they visit, and their own place stays as it is. The key
-/// of the lesson goes to `on_own`, or nothing if it is no place of their own.
+/// of the lesson goes to `on_own`, or nothing if it is no place of their own. Progress under
+/// `former_key` counts if the lesson has none under its key.
 fn open_text(
     file: String,
     source: String,
+    former_key: Option<String>,
     asker: &Asker,
     on_own: impl FnOnce(Option<&str>) + 'static,
 ) {
@@ -178,7 +183,8 @@ fn open_text(
             on_own(None);
             return again.tell(Action::Answered(answer));
         };
-        let (own, is_begun) = (Progress::of(key), is_begun(Some(lesson), shown));
+        let own = Progress::of(key).or_else(|| Progress::of(&former_key?));
+        let is_begun = is_begun(Some(lesson), shown);
         let is_visit = own.is_some() && is_begun;
         on_own((!is_visit).then_some(key));
         match own {

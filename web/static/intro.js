@@ -12,11 +12,11 @@ function lessonId(offer, last) {
   return location.hash.match(/^#lesson=([\w-]+)$/)?.[1];
 }
 
-// `offered` resolves to what the server offers; `last` is the lesson that was open last, or null.
-export async function showIntro(offered, last) {
+// `offered` resolves to what the server offers; after that, `lastLesson()` is valid.
+export async function showIntro(offered, lastLesson) {
   const { lessons } = await (await fetch("intros.json?BUILD_OF_THE_SITE")).json();
   const intros = new Map(lessons);
-  const id = lessonId(await offered, last);
+  const id = lessonId(await offered, lastLesson());
   const boot = document.querySelector("#app > .boot");
   if (!boot || boot.role === "alert" || !intros.has(id)) return;
   const frame = document.querySelector("#loading").content.cloneNode(true);

@@ -1,5 +1,7 @@
 // The course page: progress, search and pictures. The lab stores the progress in this browser
 // (memory.rs); without storage, the page stays as it came. Build: BUILD_OF_THE_SITE.
+import { migrate, ownLessons, read, stateOf } from "./storage.js?BUILD_OF_THE_SITE";
+
 const STATES = { done: "\u2713 done", begun: "started" };
 const FRAME_MS = 1600;
 const isBuiltIn = document.body.dataset.course === "built-in";
@@ -9,36 +11,27 @@ const find = document.querySelector("#find");
 const start = document.querySelector("#start");
 const firstAddress = start.href;
 
-function stored(key) {
-  try {
-    return localStorage.getItem(key) ?? "";
-  } catch {
-    return "";
-  }
-}
-
 const itemOf = (key) => items.find((item) => item.dataset.key === key);
 
 // The lessons that were opened from a file or a link and are not in this course: key and title.
-function otherLessons() {
-  const lines = stored("hashslot own").matchAll(/^(\S+) (.*)$/gm);
-  return [...lines].map(([, key, title]) => ({ key, title })).filter(({ key }) => !itemOf(key));
-}
+const otherLessons = () => ownLessons().filter(({ key }) => !itemOf(key));
 
 const isVariant = (lesson, item) => JSON.parse(item.dataset.titles).includes(lesson.title);
 
 // "done", "begun" or undefined: the best state of the lesson and its variants.
-function stateOf(item, others) {
+function bestState(item, others) {
+  // A learning platform knows these from other computers.
+  if (read("finished")?.split(" ").includes(item.dataset.key)) return "done";
   const variants = others.filter((lesson) => isVariant(lesson, item));
   const keys = [item.dataset.key, ...variants.map(({ key }) => key)];
-  const states = keys.map((key) => stored(`hashslot lesson ${key}`).split(" ", 1)[0]);
+  const states = keys.map((key) => stateOf(key));
   return Object.keys(STATES).find((state) => states.includes(state));
 }
 
 // The title and address of the lesson that was open last. A teacher's course ignores lessons that
-// are not its own, because sites of one origin share their storage.
+// are not its own, because `hashslot serve` shows every folder at the same address.
 function lastLesson(others) {
-  const key = stored("hashslot last");
+  const key = read("last");
   const link = itemOf(key)?.querySelector(".course-title a");
   const href = "index.html#page";
   if (link) return { title: link.textContent, href: isBuiltIn ? href : link.href };
@@ -48,12 +41,12 @@ function lastLesson(others) {
 }
 
 function showProgress() {
-  const theme = stored("hashslot theme");
+  const theme = read("theme");
   if (theme) document.documentElement.dataset.theme = theme;
   else delete document.documentElement.dataset.theme;
 
   const others = otherLessons();
-  const states = items.map((item) => stateOf(item, others));
+  const states = items.map((item) => bestState(item, others));
   for (const row of document.querySelectorAll("li[data-key]")) {
     const state = states[items.indexOf(itemOf(row.dataset.key))];
     row.dataset.state = state ?? "";
@@ -147,6 +140,7 @@ async function showPictures() {
   else document.querySelector(".course-live").remove();
 }
 
+migrate((last) => isBuiltIn || itemOf(last.key) || items.some((item) => isVariant(last, item)));
 // Back from the lab restores this page from the back/forward cache, with outdated progress.
 addEventListener("pageshow", showProgress);
 find.addEventListener("input", search);

@@ -2,18 +2,17 @@
 // that nothing is downloaded or compiled twice. If anything fails here, boot.js says so.
 import init, { isOfBuild, start_page } from "./hashslot.js?BUILD_OF_THE_SITE";
 import { showIntro } from "./intro.js?BUILD_OF_THE_SITE";
+import { PREFIX, STUDENT, migrate, read } from "./storage.js?BUILD_OF_THE_SITE";
 
 const { build, kept } = document.documentElement.dataset;
 const PATIENCE_MS = 5000;
 
-// The lesson that was open last in this browser, or null.
-function lastLesson() {
-  try {
-    return localStorage.getItem("hashslot last");
-  } catch {
-    return null;
-  }
-}
+// For web/src/memory.rs.
+document.documentElement.dataset.storage = PREFIX;
+if (STUDENT) document.documentElement.dataset.student = STUDENT;
+
+// The lesson that was open last on this site, or null.
+const lastLesson = () => read("last");
 
 // The server's `worlds.json`: `served` if it runs a cluster, `written` if it serves an author's
 // files, `course` and `first` if it has lessons of its own. Empty if there is no answer.
@@ -40,7 +39,8 @@ async function wantsCoursePage(worlds) {
 // The argument of `start_page`. Also points the address at a site's first lesson, for a newcomer.
 async function offer(worlds) {
   if (kept !== undefined) return "kept";
-  const { served, written, first } = await worlds;
+  const { served, written, first, course } = await worlds;
+  migrate(({ key, title }) => course?.some((it) => it.key === key || it.title === title) ?? true);
   const namesNoLesson = ["", "#page"].includes(location.hash);
   if (first && namesNoLesson && !lastLesson()) history.replaceState(null, "", `#${first}`);
   return served ? "cluster" : written ? "lesson" : "page";
@@ -53,7 +53,7 @@ if (await wantsCoursePage(worlds)) {
 } else {
   const offered = offer(worlds);
   // The lab starts without an intro, too.
-  showIntro(offered, lastLesson()).catch(() => {});
+  showIntro(offered, lastLesson).catch(() => {});
   await init({ module_or_path: fetch("hashslot_bg.wasm?BUILD_OF_THE_SITE") });
   if (build !== "BUILD_OF_THE_SITE" || !isOfBuild(build)) throw new Error("files of two builds");
   start_page(await offered);

@@ -2,12 +2,16 @@
 // and nothing else that the server says. The page itself is always asked for first, so a new
 // version is seen at once; it asks for its files by their build, so what is kept of them is right.
 const BUILD = "BUILD_OF_THE_SITE";
-const NAME = `hashslot ${BUILD}`;
+// All sites of an origin share their caches, so a name begins with the site's path.
+const SITE = `${new URL(self.registration.scope).pathname} hashslot `;
+const NAME = SITE + BUILD;
 // The first version of this helper kept whatever was asked for, under this name.
 const FIRST = "hashslot";
+// Earlier versions used these names for all sites, and delete every cache that begins like them.
+const LEGACY = /^hashslot( [0-9a-f]{16})?$/;
 const SCRIPTS = ["boot.js", "page.js", "intro.js", "worker.js", "study.js", "hashslot.js"];
 const ASSETS = ["favicon.svg", "lab.css", "intros.json", "hashslot_bg.wasm"];
-const PARTS = [...ASSETS, ...SCRIPTS, "lessons.js"];
+const PARTS = [...ASSETS, ...SCRIPTS, "lessons.js", "storage.js"];
 const LIST = "lessons.html";
 // These contain the build id.
 const FILES = ["./", LIST, ...PARTS.map((part) => `${part}?${BUILD}`)];
@@ -31,9 +35,25 @@ async function keep() {
   }
 }
 
+// Removes this site's entries from a legacy cache. An entry belongs to the site with the longest
+// address that it begins with.
+async function leave(name) {
+  const { scope } = self.registration;
+  const cache = await caches.open(name);
+  const requests = await cache.keys();
+  const urls = requests.map(({ url }) => url);
+  const nested = urls.filter((url) => url.endsWith("/") && url.startsWith(scope) && url !== scope);
+  const isOurs = ({ url }) => url.startsWith(scope) && !nested.some((it) => url.startsWith(it));
+  if (requests.every(isOurs)) await caches.delete(name);
+  else await Promise.all(requests.filter(isOurs).map((request) => cache.delete(request)));
+}
+
+// Deletes what this site has cached, except in the wanted caches.
 async function forget(isWanted) {
-  const names = (await caches.keys()).filter((name) => name.startsWith(FIRST));
-  await Promise.all(names.filter((name) => !isWanted(name)).map((name) => caches.delete(name)));
+  for (const name of (await caches.keys()).filter((name) => !isWanted(name))) {
+    if (name.startsWith(SITE)) await caches.delete(name);
+    else if (LEGACY.test(name)) await leave(name);
+  }
 }
 
 // Where nothing can be kept, the page works all the same, and so does this helper.

@@ -3,7 +3,7 @@
 use std::fs;
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command, Output, Stdio};
 
 use hashslot_core::lab::{FIRST_LESSON, SHELF};
 use hashslot_core::lesson::Lesson;
@@ -13,13 +13,13 @@ use serde_json::json;
 
 /// The file server that `hashslot site` recommends, with the site under a sub-path. When this is
 /// dropped, it is gone with all its connections.
-struct Python {
+pub struct Python {
     process: Child,
-    url: String,
+    pub url: String,
 }
 
 impl Python {
-    fn start(site: &Path) -> Python {
+    pub fn start(site: &Path) -> Python {
         let folder = site.parent().expect("it is a folder for tests");
         let mut process = Command::new("python3")
             .args(["-u", "-m", "http.server", "0", "--bind", "127.0.0.1", "-d"])
@@ -50,7 +50,7 @@ const PICTURE: &[u8] =
     b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\0\x01\0\0\0\x01\x08\x06\0\0\0\x1f\x15\xc4\
     \x89\0\0\0\rIDATx\x9cc\xf8\xcf\xc0\xf0\x1f\0\x05\0\x01\xff\x89\x99=\x1d\0\0\0\0IEND\xaeB`\x82";
 
-fn lesson(title: &str, needs: &str, text: &str) -> String {
+pub fn lesson(title: &str, needs: &str, text: &str) -> String {
     format!(
         "---\nformat: 1\nredis: \"7.0\"\ntitle: {title}\nabout: About {title}.\nminutes: 5\n\
          misconception: None.\n{needs}cluster: {{ masters: 3 }}\n---\n\n# {title}\n\n{text}\n"
@@ -58,7 +58,7 @@ fn lesson(title: &str, needs: &str, text: &str) -> String {
 }
 
 /// A folder with two lessons, a picture, and a text that is no lesson.
-fn course(name: &str) -> PathBuf {
+pub fn course(name: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     // There is none the first time.
     let _ = fs::remove_dir_all(&folder);
@@ -73,7 +73,14 @@ fn course(name: &str) -> PathBuf {
     folder
 }
 
-const HAS_WORKER: &str = "return navigator.serviceWorker.controller !== null;";
+/// Runs `hashslot site` with `--out` or `--scorm`.
+pub fn publish(folder: &Path, option: &str, out: &Path) -> Output {
+    let mut command = Command::new(binary());
+    command.arg("site").arg(folder).arg(option).arg(out);
+    command.output().expect("the binary was just built")
+}
+
+pub const HAS_WORKER: &str = "return navigator.serviceWorker.controller !== null;";
 
 /// Replaces the query, and returns the keys of the lessons that remain visible.
 async fn search(page: &Page, query: &str) -> Vec<String> {
@@ -108,7 +115,7 @@ async fn the_root_address_opens_the_course_and_back_returns_to_it() {
     page.click("#start").await;
     page.click("#primary").await;
     page.click(".commit[aria-disabled=false]").await;
-    let last = format!("return localStorage.getItem('hashslot last') === '{FIRST_LESSON}';");
+    let last = format!("return localStorage.getItem('hashslot / last') === '{FIRST_LESSON}';");
     page.wait_for_value(&last).await;
     page.evaluate("history.back(); return true;").await;
     page.wait_for_text("#start", "Continue: Why a cluster?").await;
@@ -176,9 +183,7 @@ async fn a_finished_variant_counts_for_its_lesson() {
     let source = lesson("Store foo", rows, "```lab\n> SET {a}foo 1\nOK\n```");
     fs::write(folder.join("03-store.md"), &source).expect("the folder is there");
     let out = folder.with_extension("site");
-    let mut command = Command::new(binary());
-    command.arg("site").arg(&folder).arg("--out").arg(&out);
-    assert!(command.status().expect("the binary was just built").success());
+    assert!(publish(&folder, "--out", &out).status.success());
 
     let server = Python::start(&out);
     let url = format!("{}#page", server.url);
@@ -242,47 +247,6 @@ async fn a_course_of_ones_own_works_from_any_file_server_and_without_a_network()
     page.go(&root).await;
     page.wait_for_text("#progress", "of 2 lessons").await;
     assert_outline(&page).await;
-}
-
-/// The part of a learning platform, by the interface that SCORM 1.2 publishes.
-const PLATFORM: &str = "window.API = {
-    told: {}, calls: [],
-    LMSInitialize() { this.calls.push('begin'); return 'true'; },
-    LMSSetValue(name, value) { this.told[name] = value; return 'true'; },
-    LMSCommit() { return 'true'; },
-    LMSFinish() { this.calls.push('end'); return 'true'; },
-};";
-
-#[tokio::test]
-async fn a_learning_platform_is_told_how_many_lessons_are_finished() {
-    let Some(browser) = Browser::start().await else {
-        return;
-    };
-    let folder = course("a course for a platform");
-    let package = folder.with_extension("zip");
-    let mut command = Command::new(binary());
-    command.arg("site").arg(&folder).arg("--scorm").arg(&package);
-    assert!(command.status().expect("the binary was just built").success());
-    let unpacked = folder.with_extension("unpacked");
-    let bytes = fs::File::open(&package).expect("it was written");
-    let mut package = zip::ZipArchive::new(bytes).expect("it is a package");
-    package.extract(&unpacked).expect("the folder for tests is there");
-    let save = |name: &str, text: &str| fs::write(unpacked.join(name), text).expect("it is there");
-    save("platform.js", PLATFORM);
-    let frame = "<iframe src=scorm.html width=1400 height=800></iframe>";
-    save("platform.html", &format!("<!doctype html><script src=platform.js></script>{frame}"));
-
-    let server = Python::start(&unpacked);
-    let url = format!("{}platform.html", server.url);
-    let page = browser.open(&url, Screen::DESKTOP, Theme::Light).await;
-    let status = "return top.API.told['cmi.core.lesson_status'] === 'incomplete'
-        && top.API.told['cmi.core.score.raw']";
-    page.wait_for_value(&format!("{status} === '0';")).await;
-    page.enter_frame("iframe").await;
-    page.enter_frame("iframe").await;
-    page.click("#primary").await;
-    page.wait_for_value(&format!("{status} === '50';")).await;
-    assert_eq!(page.evaluate("return top.API.calls;").await, json!(["begin"]));
 }
 
 #[tokio::test]

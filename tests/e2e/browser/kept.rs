@@ -14,7 +14,7 @@ const KEPT: &str = "return caches.keys()
         caches.open(name).then((cache) => cache.keys()))))
     .then((found) => found.flat().map((it) => new URL(it.url).pathname).sort());";
 /// What the site has for others than the page: the helper itself, and where other labs are.
-const NOT_KEPT: [&str; 2] = ["sw.js", "worlds.json"];
+const NOT_KEPT: [&str; 3] = [".nojekyll", "sw.js", "worlds.json"];
 
 /// The addresses at which a build keeps its files, the texts of lessons among them.
 fn kept(build: &Build) -> Vec<String> {
@@ -61,7 +61,7 @@ async fn a_dead_server_is_said_and_a_newer_one_is_seen() {
 
     // A server that takes connections and does not answer is as good as none.
     let kept = format!(
-        "return caches.has('hashslot {}').then((has) => caches.keys()
+        "return caches.has('/ hashslot {}').then((has) => caches.keys()
             .then((names) => has && names.length === 1));",
         new.name()
     );

@@ -10,6 +10,13 @@ const OWN: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: Own & <b>mine</b>\nabo
     # Mine\n\n```lab\n> SET foo 1\nOK\n```\n\n```lab\n> SET bar 2\nOK\n```\n\n\
     ```lab\n> GET foo\n\"1\"\n```\n";
 
+/// Fills `localStorage` to its last character.
+const FILL: &str = "for (let size = 1 << 23; size; size >>= 1) {
+        try { for (let i = 0; ; i++) localStorage.setItem(`${size} ${i}`, 'x'.repeat(size)); }
+        catch { /* It is full for this size. */ }
+    }
+    return true;";
+
 async fn opened(browser: &Browser, address: &str) -> Page {
     browser.open(address, Screen::DESKTOP, Theme::Light).await
 }
@@ -23,9 +30,8 @@ async fn do_step(page: &Page, step: &str, next: &str) {
 
 /// Waits until the browser has kept something that begins with this.
 async fn wait_until_kept(page: &Page, key: &str) {
-    let script = format!(
-        "return Object.keys(localStorage).some((key) => key.startsWith('hashslot lesson {key}'));"
-    );
+    let script =
+        format!("return Object.keys(localStorage).some((key) => key.includes('/ lesson {key}'));");
     page.wait_for_value(&script).await;
 }
 
@@ -138,7 +144,7 @@ async fn a_lesson_and_the_course_begin_again_and_that_can_be_undone() {
     page.wait_for_text("#course-sheet", "forgets your place in every lesson").await;
     page.click("#begin-course").await;
     page.wait_for_text("#course-sheet [role=status]", "The course starts again").await;
-    let kept = "return Object.keys(localStorage).filter((it) => it.startsWith('hashslot lesson'));";
+    let kept = "return Object.keys(localStorage).filter((it) => it.includes('/ lesson '));";
     assert_eq!(page.evaluate(kept).await, json!([]));
     page.click("#undo-course").await;
     page.wait_for_text(".top .lesson-title", "Redirects").await;
@@ -154,12 +160,7 @@ async fn a_full_storage_is_said_once_and_a_reload_loses_nothing() {
     let server = FileServer::start().await;
     let page = opened(&browser, &format!("{}#lesson=redirects", server.url)).await;
     page.wait_for_text("#primary", "SET foo 1").await;
-    let fill = "for (let size = 1 << 23; size; size >>= 1) {
-            try { for (let i = 0; ; i++) localStorage.setItem(`${size} ${i}`, 'x'.repeat(size)); }
-            catch { /* It is full for this size. */ }
-        }
-        return true;";
-    page.evaluate(fill).await;
+    page.evaluate(FILL).await;
     page.click("#primary").await;
     page.wait_for_text(".notice", "cannot keep your place").await;
     page.click(".notice .close").await;
@@ -201,4 +202,22 @@ async fn what_the_released_page_kept_opens_whole() {
     page.wait_for_text("#lessons a[href='#lesson=redirects']", "done").await;
     page.click("#lessons a[href='#lesson=redirects']").await;
     page.find("#the-end").await;
+}
+
+#[tokio::test]
+async fn what_the_released_page_kept_opens_in_a_full_storage() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let server = FileServer::start().await;
+    let page = opened(&browser, &format!("{}favicon.svg", server.url)).await;
+    for (key, value) in RELEASED {
+        page.evaluate(&format!("localStorage.setItem({}, {});", json!(key), json!(value))).await;
+    }
+    // There is room for longer keys, but not for a copy of a lesson.
+    page.evaluate("localStorage.setItem('room', 'x'.repeat(100));").await;
+    page.evaluate(FILL).await;
+    page.evaluate("localStorage.removeItem('room');").await;
+    page.go(&format!("{}#page", server.url)).await;
+    page.wait_for_text(".transcript .prompt", "SET user:1 alice").await;
 }

@@ -56,6 +56,6 @@ pub use study::{LONG_RUN, LOSING_RUN, lesson_of, open_study};
 pub use twin::Twin;
 
 /// Where `make site` writes the page.
-fn site() -> PathBuf {
+pub fn site() -> PathBuf {
     root().join("target/site")
 }

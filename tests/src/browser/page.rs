@@ -85,6 +85,11 @@ impl Page {
         frame.enter_frame().await.expect("it is a frame");
     }
 
+    /// From now on, works in the top page again.
+    pub async fn leave_frames(&self) {
+        self.session.enter_default_frame().await.expect("the page is open");
+    }
+
     /// How many bytes the pages of this address may keep, besides `localStorage`.
     pub async fn limit_storage(&self, bytes: u32) {
         let wanted = json!({ "origin": origin(&self.url), "quotaSize": bytes });

@@ -12,8 +12,8 @@ impl Page {
     /// returns it. `lesson` is the lesson's key, or its beginning.
     pub async fn progress_at(&self, lesson: &str, step: &str) -> String {
         let read = format!(
-            "return Object.entries(localStorage).find(([key]) => key.startsWith({}))?.[1];",
-            json!(format!("hashslot lesson {lesson}"))
+            "return Object.entries(localStorage).find(([key]) => key.includes({}))?.[1];",
+            json!(format!("/ lesson {lesson}"))
         );
         let poll = async {
             loop {

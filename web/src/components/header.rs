@@ -17,7 +17,7 @@ use crate::asker::{Asker, use_asker};
 use crate::course::Entry;
 use crate::files;
 use crate::lab::Lesson;
-use crate::memory::{Progress, own_lessons};
+use crate::memory::{Progress, is_finished_on_platform, own_lessons};
 use crate::model::{Action, Arrival, Sheet, Tab};
 use crate::places::{open_file, start_again};
 use crate::worlds::{Offer, World, Worlds};
@@ -124,8 +124,10 @@ fn Menu(props: &MenuProps) -> Html {
     let on_toggle = move |_: Event| look.force_update();
     let entry = |key: &str, address: &str, title: &str, minutes: Option<u32>, about: &str| {
         let is_open = (Some(key) == props.open.as_deref()).then_some("page");
-        let state = match (Progress::of(key), minutes) {
-            (Some(Progress { is_done: true, .. }), _) => "done \u{2713}".to_owned(),
+        let progress = Progress::of(key);
+        let is_done = progress.as_ref().is_some_and(|it| it.is_done);
+        let state = match (progress, minutes) {
+            _ if is_done || is_finished_on_platform(key) => "done \u{2713}".to_owned(),
             (None, Some(minutes)) => format!("{minutes} min"),
             (Some(_), _) | (None, None) => "started".to_owned(),
         };

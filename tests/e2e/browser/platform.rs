@@ -1,0 +1,215 @@
+//! A SCORM package on a mock learning platform: no score falls, or moves to another student.
+//!
+//! Each server is another origin with a storage of its own, and so stands for another computer.
+
+use std::fs;
+use std::io::Read;
+use std::path::Path;
+
+use hashslot_core::lab::own_key;
+use hashslot_tests::browser::{Browser, Build, BuildServer, Page, Screen, Theme, Twin};
+use serde_json::{Value, json};
+
+use super::course::{course, lesson, publish};
+
+const SCORE: &str = "cmi.core.score.raw";
+const STATUS: &str = "cmi.core.lesson_status";
+
+/// The files of a folder's package, and the platform's page.
+fn package(folder: &Path) -> Build {
+    let path = folder.with_extension("zip");
+    assert!(publish(folder, "--scorm", &path).status.success());
+    let mut archive = zip::ZipArchive::new(fs::File::open(path).unwrap()).unwrap();
+    let names: Vec<String> = archive.file_names().map(|it| it.unwrap().into_owned()).collect();
+    let mut build = Build::of_site()
+        .with("platform.js", include_bytes!("platform.js"))
+        .with("platform.html", b"<!doctype html><script src=platform.js></script><body>");
+    for name in names {
+        let mut bytes = Vec::new();
+        archive.by_name(&name).unwrap().read_to_end(&mut bytes).unwrap();
+        build = build.with(&name, &bytes);
+    }
+    build
+}
+
+fn new_student(id: &str) -> Value {
+    json!({ "cmi.core.student_id": id, STATUS: "not attempted" })
+}
+
+/// Launches the package for a student, and enters the lab's frame.
+async fn launch(page: &Page, computer: &BuildServer, record: &Value) {
+    page.go(&format!("{}platform.html", computer.url)).await;
+    page.evaluate(&format!("launch({record}); return true;")).await;
+    page.wait_for_value("return scores.length > 0;").await;
+    page.enter_frame("iframe").await;
+    page.enter_frame("iframe").await;
+    page.find("#engine[data-ready=true]").await;
+}
+
+/// Ends the launch, and returns the student's record. Asserts that no saved score was lower than
+/// `at_launch`, or than the one before it.
+async fn leave(page: &Page, at_launch: u64) -> Value {
+    page.leave_frames().await;
+    let record = page.evaluate("return leave();").await;
+    let scores: Vec<u64> = serde_json::from_value(page.evaluate("return scores;").await).unwrap();
+    assert!(scores[0] == at_launch && scores.is_sorted(), "{scores:?}");
+    record
+}
+
+/// Opens a lesson of one step, and runs that step.
+async fn finish(page: &Page, file: &str, step: &str) {
+    page.evaluate(&format!("location.hash = '#file={file}'; return true;")).await;
+    page.wait_for_text("#primary", step).await;
+    page.click("#primary").await;
+}
+
+async fn wait_for_score(page: &Page, score: u64) {
+    page.wait_for_value(&format!("return top.record['{SCORE}'] === '{score}';")).await;
+}
+
+async fn blank(browser: &Browser) -> Page {
+    browser.open("about:blank", Screen::DESKTOP, Theme::Light).await
+}
+
+#[tokio::test]
+async fn two_students_on_one_computer_keep_their_own_progress() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let computer = BuildServer::start(&package(&course("two students")));
+    let page = blank(&browser).await;
+    launch(&page, &computer, &new_student("ann")).await;
+    finish(&page, "01-begin", "SET a 1").await;
+    wait_for_score(&page, 50).await;
+    let history = page.evaluate("return history.state;").await;
+    let ann = leave(&page, 0).await;
+
+    // Bob finds the first lesson untouched, even in Ann's entry of the browser's history.
+    launch(&page, &computer, &new_student("bob")).await;
+    page.wait_for_text("#primary", "SET a 1").await;
+    let go_back = format!("history.replaceState({history}, ''); window.isOld = true;");
+    page.evaluate(&format!("{go_back} location.reload(); return true;")).await;
+    page.wait_for_value("return !window.isOld;").await;
+    page.wait_for_text("#primary", "SET a 1").await;
+    finish(&page, "02-the_20end", "SET b 2").await;
+    wait_for_score(&page, 50).await;
+    let bob = leave(&page, 0).await;
+    assert_ne!(ann["cmi.suspend_data"], bob["cmi.suspend_data"]);
+
+    launch(&page, &computer, &ann).await;
+    page.wait_for_text(".transcript .prompt", "SET a 1").await;
+    assert_eq!(leave(&page, 50).await, ann);
+}
+
+#[tokio::test]
+async fn one_student_continues_on_a_second_computer() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let build = package(&course("two computers"));
+    let (school, home) = (BuildServer::start(&build), BuildServer::start(&build));
+    let page = blank(&browser).await;
+    launch(&page, &school, &new_student("ann")).await;
+    finish(&page, "01-begin", "SET a 1").await;
+    wait_for_score(&page, 50).await;
+    let ann = leave(&page, 0).await;
+    assert_eq!(ann[STATUS], "incomplete");
+
+    launch(&page, &home, &ann).await;
+    page.click("#lessons summary").await;
+    page.wait_for_text("#lessons a[href='#file=01-begin']", "done").await;
+    page.click("#lessons a[href='lessons.html']").await;
+    page.wait_for_text("#progress", "1 of 2 lessons done").await;
+    page.click(".course-lessons li:last-child h3 a").await;
+    // A report that the platform refuses is repeated.
+    page.wait_for_text("#primary", "SET b 2").await;
+    page.evaluate("return top.isDown = true;").await;
+    page.click("#primary").await;
+    page.wait_for_value("return top.refusals > 0;").await;
+    page.evaluate("top.isDown = false; return true;").await;
+    wait_for_score(&page, 100).await;
+    let ann = leave(&page, 50).await;
+    assert_eq!(ann[STATUS], "completed");
+
+    launch(&page, &school, &ann).await;
+    assert_eq!(leave(&page, 100).await, ann);
+}
+
+#[tokio::test]
+async fn a_changed_course_keeps_finished_lessons_and_the_score() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let folder = course("a changed course");
+    let mut school = BuildServer::start(&package(&folder));
+    let page = blank(&browser).await;
+    launch(&page, &school, &new_student("ann")).await;
+    finish(&page, "01-begin", "SET a 1").await;
+    wait_for_score(&page, 50).await;
+    let ann = leave(&page, 0).await;
+
+    // The teacher corrects the finished lesson, its title too, and adds a lesson.
+    let first = fs::read_to_string(folder.join("01-begin.md")).unwrap();
+    fs::write(folder.join("01-begin.md"), first.replace("The beginning", "The start")).unwrap();
+    let third = lesson("More", "", "```lab\n> SET {b}c 3\nOK\n```");
+    fs::write(folder.join("03-more.md"), third).unwrap();
+    let changed = package(&folder);
+    school.serve(&changed);
+    launch(&page, &school, &ann).await;
+    let ann = leave(&page, 50).await;
+
+    let home = BuildServer::start(&changed);
+    launch(&page, &home, &ann).await;
+    finish(&page, "03-more", "c 3").await;
+    wait_for_score(&page, 67).await;
+    let mut ann = leave(&page, 50).await;
+
+    // The ids of lessons that were removed fill the record; a new id still fits.
+    let removed: String = (0..507).map(|id| format!("{id:08x}")).collect();
+    let current = &ann["cmi.suspend_data"].as_str().unwrap()[.."1:".len() + 4 * 8];
+    let full = json!(format!("{current}{removed}"));
+    ann["cmi.suspend_data"] = full.clone();
+    launch(&page, &home, &ann).await;
+    finish(&page, "02-the_20end", "SET b 2").await;
+    wait_for_score(&page, 100).await;
+    assert_ne!(leave(&page, 67).await["cmi.suspend_data"], full);
+}
+
+#[tokio::test]
+async fn progress_of_the_released_package_opens_and_counts_for_nobody() {
+    let Some(browser) = Browser::start().await else {
+        return;
+    };
+    let folder = course("a released package");
+    let computer = BuildServer::start(&package(&folder));
+    let source = fs::read_to_string(folder.join("02-the end.md")).unwrap();
+    let mut twin = Twin::of_text(&source);
+    twin.play();
+    let (key, link) = (own_key(&source), twin.link());
+    let page = blank(&browser).await;
+    page.go(&format!("{}platform.html", computer.url)).await;
+    let stored = json!({
+        "hashslot last": key,
+        "hashslot own": format!("{key} The end & more"),
+        format!("hashslot lesson {key}"): format!("done {link}"),
+    });
+    page.evaluate(&format!("Object.assign(localStorage, {stored}); return true;")).await;
+
+    launch(&page, &computer, &new_student("bob")).await;
+    page.wait_for_text("#primary", "SET a 1").await;
+    assert_eq!(leave(&page, 0).await[SCORE], "0");
+
+    // The released package saved only a score.
+    let ann = json!({ "cmi.core.student_id": "ann", SCORE: "50", STATUS: "incomplete" });
+    launch(&page, &computer, &ann).await;
+    let earlier = "return parent.document.querySelector('#earlier:not([hidden]) a').href;";
+    let address = page.evaluate(earlier).await;
+    assert_eq!(leave(&page, 50).await[SCORE], "50");
+
+    page.go(address.as_str().unwrap()).await;
+    page.wait_for_text("#progress", "1 of 2 lessons done").await;
+    page.click("#start").await;
+    page.wait_for_text(".transcript .prompt", "SET b 2").await;
+    launch(&page, &computer, &new_student("bob")).await;
+    assert_eq!(leave(&page, 0).await[SCORE], "0");
+}
