@@ -1,184 +1,142 @@
-//! The lesson of a captured cluster.
-//!
-//! A cluster as `redis-cli --cluster create` builds it is there when the lesson begins. For any
-//! other one, the lesson begins with empty nodes, and its first steps build it.
+//! The lesson of a captured cluster: its steps are played, and the result is checked.
 
 use hashslot::lessons::with_output;
-use hashslot_core::lesson::Stage;
+use hashslot::live::{Endpoint, Row, Topology};
+use hashslot_core::lab::setup_of;
+use hashslot_core::lesson::FrontMatter;
 use hashslot_core::study::deploy::shape::Shape;
-use hashslot_core::words::{NodeId, Slot, Span};
+use hashslot_core::words::NodeId;
+use hashslot_core::world::World;
 
+use super::compare::Report;
+use super::layout::{Layout, handshakes, port};
+use super::snapshot::{Snapshot, View, field};
+use super::{quoted, steps};
 use crate::failure::Failure;
 
-pub const TIMEOUT_UNKNOWN: &str = "The node did not tell its node timeout, so the lesson has the \
-    usual one.\nWrite yours behind `node-timeout` at the top of the file.";
+const FENCE: &str = "```lab\n";
 
-/// What only the captured cluster can tell.
-pub struct Named {
-    /// The server and its version, such as `Valkey 9.1.2`.
-    pub release: String,
-    /// Whether it has told its node timeout.
-    pub has_timeout: bool,
-    /// Where each node is, in the order of the shape.
-    pub addresses: Vec<String>,
-    pub moving: Vec<Moving>,
-}
-
-/// A slot on its way, by the places of its two nodes.
-pub struct Moving {
-    slot: Slot,
-    from: usize,
-    to: usize,
-    /// Who says so: the other one may not know of it.
-    is_told_by_source: bool,
-}
-
-impl Moving {
-    /// Reads what a node says of a slot of its own, `[93->-ID]`, or of one that comes, `[93-<-ID]`.
-    pub fn read(
-        text: &str,
-        myself: NodeId,
-        seat: impl Fn(NodeId) -> Option<usize>,
-    ) -> Option<Moving> {
-        let text = text.strip_prefix('[')?.strip_suffix(']')?;
-        let is_told_by_source = text.contains("->-");
-        let (slot, other) = text.split_once(if is_told_by_source { "->-" } else { "-<-" })?;
-        let slot = Slot::new(slot.parse().ok()?)?;
-        let (me, other) = (seat(myself)?, seat(NodeId::parse(other.as_bytes())?)?);
-        let (from, to) = if is_told_by_source { (me, other) } else { (other, me) };
-        Some(Moving { slot, from, to, is_told_by_source })
+/// The text of the lesson, and how it compares with the real cluster.
+pub fn write(snapshot: &Snapshot) -> Result<(String, Report), Failure> {
+    let layout = Layout::new(snapshot)?;
+    let head = front_matter(&layout.shape);
+    let mut attempts = Vec::new();
+    for steps in steps::candidates(snapshot, &layout) {
+        let played = play(&head, &steps, port(layout.myself))?;
+        let report = Report::new(snapshot, &layout, &played.view, &played.ids);
+        let is_whole = report.not_reproduced.is_empty();
+        attempts.push((played.blocks, report));
+        if is_whole {
+            break;
+        }
     }
+    let best = attempts.into_iter().min_by_key(|(_, report)| report.not_reproduced.len());
+    let (blocks, report) = best.ok_or_else(unplayable)?;
+    Ok((format!("{head}{}{blocks}", introduction(snapshot, &layout, &report)), report))
 }
 
-/// The text of the lesson, with what its steps print.
-pub fn write(shape: &Shape, named: &Named) -> Result<String, Failure> {
-    let even = shape.evenly();
-    let nodes = match even {
+fn front_matter(shape: &Shape) -> String {
+    let nodes = match shape.evenly() {
         Some((masters, replicas)) => format!("masters: {masters}, replicas: {replicas}"),
         None => format!("empty: {}", shape.nodes.len()),
     };
-    let mut steps = if even.is_some() { Vec::new() } else { building(shape) };
-    steps.extend(named.moving.iter().map(moved));
-    let failed = shape.nodes.iter().enumerate().filter(|(_, node)| node.has_failed);
-    let alive = shape.nodes.iter().position(|node| !node.has_failed);
-    for (index, _) in failed {
-        steps.push(format!("$ kill {}", port(index)));
-        if let Some(alive) = alive {
-            let (alive, failed, within) = (port(alive), port(index), patience(shape));
-            steps.push(format!("$ run until {alive} sees {failed} fail within {within}"));
-        }
-    }
     let (server, timeout) = (shape.version.front_matter(), shape.node_timeout);
-    let mut text = format!(
+    format!(
         "---\nformat: 1\n{server}\ntitle: A captured cluster\n\
          about: The nodes and slots of a real cluster, without its keys.\nminutes: 5\n\
          misconception: \"You can only try this on the real cluster.\"\n\
-         cluster: {{ {nodes}, node-timeout: {timeout} }}\n---\n\n# A captured cluster\n\n\
-         This cluster has the nodes and slots of a real one, but none of its keys.\n\
-         The real cluster runs {}. The simulated nodes follow the rules of {}.\n\n",
-        named.release,
-        shape.version.title(),
-    );
-    if !named.has_timeout {
-        text += &format!("{TIMEOUT_UNKNOWN}\n\n");
-    }
-    text += "| node | in the real cluster |\n|---|---|\n";
-    for (index, address) in named.addresses.iter().enumerate() {
-        text += &format!("| {} | `{}` |\n", port(index), address.replace(['`', '|'], "?"));
-    }
+         cluster: {{ {nodes}, node-timeout: {timeout} }}\n---\n\n# A captured cluster\n\n"
+    )
+}
+
+struct Played {
+    /// The live blocks of the lesson with their output, and the prose between them.
+    blocks: String,
+    /// The view of the asked node at the end of the lesson.
+    view: View,
+    /// The ids with which the nodes started.
+    ids: Vec<NodeId>,
+}
+
+/// Plays the steps. The view is read from the output, so it is what the lesson itself shows.
+fn play(head: &str, steps: &[String], myself: usize) -> Result<Played, Failure> {
+    let mut text = head.to_owned();
     if !steps.is_empty() {
-        text += "\nThese steps bring the simulated cluster into the same state:\n\n";
-        text += &format!("```lab\n{}\n```\n", steps.join("\n"));
+        text += "\nThese steps prepare the simulated cluster. The real cluster may have reached \
+                 its state in another way.\n\n";
+        text += &format!("{FENCE}{}\n```\n", steps.join("\n"));
     }
-    text += "\nSee what a node knows. Then break something.\n\n```lab\n7000> CLUSTER NODES\n```\n";
-    with_output(&text)
-}
-
-/// How long news can take to reach all nodes.
-fn patience(shape: &Shape) -> Span {
-    (shape.node_timeout * 3).max(Span::from_secs(60))
-}
-
-fn port(index: usize) -> usize {
-    usize::from(Stage::FIRST_PORT) + index
-}
-
-/// The steps that build a cluster of empty nodes.
-fn building(shape: &Shape) -> Vec<String> {
-    let nodes = || shape.nodes.iter().enumerate();
-    let mut steps = Vec::new();
-    for (index, node) in nodes() {
-        let ends = node.slots.iter().flat_map(|range| [range.first, range.last]);
-        let ends: Vec<String> = ends.map(|slot| slot.to_string()).collect();
-        if !ends.is_empty() {
-            steps.push(format!("{}> CLUSTER ADDSLOTSRANGE {}", port(index), ends.join(" ")));
-        }
-        steps.push(format!("{}> CLUSTER SET-CONFIG-EPOCH {}", port(index), index + 1));
-    }
-    let first = port(0);
-    steps.extend(
-        nodes()
-            .skip(1)
-            .map(|(index, _)| format!("{first}> CLUSTER MEET 127.0.0.1 {}", port(index))),
+    text += &format!(
+        "\nSee what {myself} knows. Then break or repair something.\n\n\
+         {FENCE}{myself}> CLUSTER NODES\n```\n"
     );
-    for (index, node) in nodes() {
-        if let Some(master) = node.master {
-            let (port, master) = (port(index), port(master));
-            steps.push(format!("$ run until {port} knows {master}"));
-            steps.push(format!("{port}> CLUSTER REPLICATE <id {master}>"));
-        }
-    }
-    steps.push(format!("$ run until settled within {}", patience(shape)));
-    steps
+    // This block is cut off again.
+    text += &format!("{FENCE}{myself}> CLUSTER INFO\n{myself}> INFO replication\n```\n");
+    let text = with_output(&text)?;
+    let read = || {
+        let (blocks, infos) = text.strip_prefix(head)?.rsplit_once(FENCE)?;
+        let (_, table) = blocks.rsplit_once("> CLUSTER NODES\n")?;
+        let view = View {
+            table: Topology::parse(table.strip_suffix("```\n")?)?,
+            state: field(infos, "cluster_state"),
+            master_link: field(infos, "master_link_status"),
+        };
+        let world = World::new(setup_of(&FrontMatter::parse(head)?));
+        let ids = world.servers().map(|(_, _, server)| server.node.id()).collect();
+        Some(Played { blocks: blocks.to_owned(), view, ids })
+    };
+    read().ok_or_else(unplayable)
 }
 
-fn moved(moving: &Moving) -> String {
-    let (slot, from, to) = (moving.slot, port(moving.from), port(moving.to));
-    match moving.is_told_by_source {
-        true => format!("{from}> CLUSTER SETSLOT {slot} MIGRATING <id {to}>"),
-        false => format!("{to}> CLUSTER SETSLOT {slot} IMPORTING <id {from}>"),
-    }
+fn unplayable() -> Failure {
+    Failure::new("the simulator cannot build this cluster: capture another of its nodes")
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use hashslot_core::node::Version;
-    use hashslot_core::study::deploy::shape::Node;
-    use hashslot_core::words::SlotRange;
+fn introduction(snapshot: &Snapshot, layout: &Layout, report: &Report) -> String {
+    let myself = port(layout.myself);
+    let mut text =
+        "This cluster has the nodes and slots of a real one, but none of its keys.\n".to_owned();
+    if let Some(release) = &snapshot.release {
+        text += &format!("The real cluster runs {}. ", quoted(&release.to_string()));
+    }
+    text += &format!("The simulated nodes follow the rules of {}.\n", layout.shape.version.title());
+    if let Some(tls_port) = snapshot.tls_port {
+        text += &format!("The real node has TLS on port {tls_port}. The lesson has no TLS.\n");
+    }
+    text += "\n| node | in the real cluster | its id there |\n|---|---|---|\n";
+    let rows = layout.rows.iter().copied().chain(handshakes(&snapshot.view.table));
+    for (index, row) in rows.enumerate() {
+        let tls_port = row.tls_port().or(snapshot.tls_port.filter(|_| row.has("myself")));
+        text += &format!("| {} | {} | `{}` |\n", port(index), address(row, tls_port), row.id);
+    }
+    text += &format!(
+        "\nhashslot asked only {myself}. It played this lesson, and compared what {myself} sees \
+         in both clusters.\n"
+    );
+    text += match report.not_reproduced.is_empty() {
+        true => "It found no difference.\n",
+        false => "**The lesson differs from the real cluster.**\n",
+    };
+    let items: String = report.lines().map(|line| format!("- {line}\n")).collect();
+    if !items.is_empty() {
+        text += &format!("\n{items}");
+    }
+    text
+}
 
-    #[test]
-    fn a_cluster_in_trouble_is_captured_with_its_trouble() {
-        let id = |letter: &str| NodeId::parse(letter.repeat(40).as_bytes()).unwrap();
-        let seat = |one: NodeId| [id("a"), id("b")].iter().position(|known| *known == one);
-        let text = format!("[93->-{}]", id("b"));
-        let moving = Moving::read(&text, id("a"), seat).expect("it is on its way");
-        let slots = |first: u64, last: u64| {
-            let slot = |number| Slot::new(number).unwrap();
-            vec![SlotRange { first: slot(first), last: slot(last) }]
-        };
-        let node = |slots, master, has_failed| Node { slots, master, has_failed };
-        let shape = Shape {
-            version: Version::Valkey9,
-            node_timeout: Span::from_secs(60),
-            nodes: vec![
-                node(slots(0, 99), None, false),
-                node(slots(100, 9_999), None, false),
-                node(slots(10_000, 16_383), None, false),
-                node(Vec::new(), Some(1), true),
-            ],
-        };
-        let named = Named {
-            release: "Valkey 9.1.2".to_owned(),
-            has_timeout: false,
-            addresses: vec!["10.0.0.5:6379".to_owned(); 4],
-            moving: vec![moving],
-        };
-        let lesson = write(&shape, &named).unwrap_or_else(|failure| panic!("{failure}"));
-        assert!(lesson.contains("7000> CLUSTER SETSLOT 93 MIGRATING <id 7001>\nOK\n"), "{lesson}");
-        assert!(lesson.contains("$ kill 7003\n$ run until 7000 sees 7003 fail "), "{lesson}");
-        assert!(lesson.contains(TIMEOUT_UNKNOWN) && !lesson.contains("(refused)"), "{lesson}");
-        assert!(lesson.contains("slave,fail"), "{lesson}");
-        assert!(lesson.contains("connected 0-99 [93->-"), "{lesson}");
+/// Where clients find a node.
+fn address(row: &Row, tls_port: Option<u16>) -> String {
+    if row.has("noaddr") {
+        return "no address".to_owned();
+    }
+    let Some(Endpoint { host, port, hostname, .. }) = Endpoint::parse(&row.address) else {
+        return quoted(&row.address);
+    };
+    let host = if hostname.is_empty() { host } else { hostname };
+    let at = |port: u16| quoted(&format!("{host}:{port}"));
+    match tls_port {
+        Some(tls_port) if port == 0 || port == tls_port => format!("{} with TLS", at(tls_port)),
+        Some(tls_port) => format!("{}, TLS on port {tls_port}", at(port)),
+        None => at(port),
     }
 }

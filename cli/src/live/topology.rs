@@ -102,6 +102,12 @@ impl Row {
         self.flags.contains(flag)
     }
 
+    /// The auxiliary field `tls-port` of the address, unless it is missing or 0.
+    pub fn tls_port(&self) -> Option<u16> {
+        let port = self.address.split(',').find_map(|field| field.strip_prefix("tls-port="))?;
+        port.parse().ok().filter(|&port| port != 0)
+    }
+
     pub fn owns(&self, slot: Slot) -> bool {
         self.slots.iter().any(|range| range.first <= slot && slot <= range.last)
     }

@@ -1,7 +1,9 @@
 //! Real clusters beside simulated ones, driven through the library.
 
+mod capture;
 mod check;
 mod failover;
+mod guard;
 mod lessons;
 mod processes;
 mod random;

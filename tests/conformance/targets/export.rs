@@ -50,6 +50,9 @@ $ run until 7003 knows 7001
 7003> CLUSTER REPLICATE <id 7001>
 OK
 $ run until settled within 60s
+$ run until 7002 linked to 7001
+$ run until 7003 linked to 7001
+$ run until 7000 cluster ok
 ```
 ";
 

@@ -1,0 +1,95 @@
+//! The mapping between the rows of a real table of nodes and the ports of the lesson.
+
+use hashslot::live::{Row, Topology};
+use hashslot_core::lesson::Stage;
+use hashslot_core::study::deploy::shape::{Known, Shape, seats};
+use hashslot_core::words::NodeId;
+
+use super::snapshot::Snapshot;
+use crate::failure::Failure;
+
+pub struct Layout<'a> {
+    pub shape: Shape,
+    /// The rows in the order of `shape.nodes`, without those in handshake.
+    pub rows: Vec<&'a Row>,
+    /// The index of the node that was asked.
+    pub myself: usize,
+}
+
+impl<'a> Layout<'a> {
+    pub fn new(snapshot: &'a Snapshot) -> Result<Layout<'a>, Failure> {
+        let table = &snapshot.view.table;
+        let members: Vec<&Row> = table.rows.iter().filter(|row| !row.has("handshake")).collect();
+        if members.len() > Stage::NODES_MAX as usize {
+            return Err(Failure::usage(format!(
+                "this cluster has {} nodes, and a lesson at most {}",
+                members.len(),
+                Stage::NODES_MAX
+            )));
+        }
+        let known = |row: &&Row| Known {
+            id: row.id,
+            master: row.master,
+            slots: row.slots.clone(),
+            has_failed: row.has("fail"),
+        };
+        let known: Vec<Known> = members.iter().map(known).collect();
+        let rows: Vec<&Row> = seats(&known).iter().map(|seat| members[seat.known]).collect();
+        let version = snapshot.release.clone().unwrap_or_default().nearest();
+        Ok(Layout {
+            shape: Shape::new(version, snapshot.node_timeout, &known),
+            myself: rows.iter().position(|row| row.has("myself")).unwrap_or(0),
+            rows,
+        })
+    }
+
+    pub fn index_of(&self, id: NodeId) -> Option<usize> {
+        self.rows.iter().position(|row| row.id == id)
+    }
+
+    /// The indices of the rows that satisfy `filter`.
+    pub fn select(&self, filter: impl Fn(&Row) -> bool) -> Vec<usize> {
+        (0..self.rows.len()).filter(|&index| filter(self.rows[index])).collect()
+    }
+
+    /// The live replicas of FAIL masters with slots, each with its master. Without `nofailover`,
+    /// the table does not tell why they have not taken over.
+    pub fn stuck_replicas(&self) -> Vec<(usize, usize)> {
+        let candidates = self.select(|row| !row.has("fail") && !row.has("nofailover"));
+        let with_master = |replica: usize| {
+            let master = self.shape.nodes[replica].master?;
+            let row = self.rows[master];
+            (row.has("fail") && !row.slots.is_empty()).then_some((replica, master))
+        };
+        candidates.into_iter().filter_map(with_master).collect()
+    }
+}
+
+/// The port in the lesson of the node with this index.
+pub fn port(index: usize) -> usize {
+    usize::from(Stage::FIRST_PORT) + index
+}
+
+/// The rows of nodes that are being met.
+pub fn handshakes(table: &Topology) -> impl Iterator<Item = &Row> {
+    table.rows.iter().filter(|row| row.has("handshake"))
+}
+
+/// A slot that a node is migrating or importing.
+pub struct OpenSlot {
+    pub slot: u16,
+    /// `MIGRATING` or `IMPORTING`.
+    pub state: &'static str,
+    pub peer: NodeId,
+}
+
+/// Parses the entries `[93->-ID]` and `[93-<-ID]` of a row.
+pub fn open_slots(row: &Row) -> impl Iterator<Item = OpenSlot> {
+    row.moving.iter().filter_map(|text| {
+        let text = text.strip_prefix('[')?.strip_suffix(']')?;
+        let (arrow, state) =
+            if text.contains("->-") { ("->-", "MIGRATING") } else { ("-<-", "IMPORTING") };
+        let (slot, peer) = text.split_once(arrow)?;
+        Some(OpenSlot { slot: slot.parse().ok()?, state, peer: NodeId::parse(peer.as_bytes())? })
+    })
+}
