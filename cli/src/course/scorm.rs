@@ -105,6 +105,11 @@ mod tests {
     }
 
     #[test]
+    fn the_ids_that_platforms_store_are_stable() {
+        assert_eq!([id("file", "a"), id("title", "A")], ["11312021", "17c15187"]);
+    }
+
+    #[test]
     fn lessons_share_no_id_and_no_title() {
         let course = namesakes(LESSONS_MAX);
         let lessons = Vec::from_iter(course.entries.iter().map(|it| describe(it, &course)));

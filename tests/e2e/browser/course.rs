@@ -66,7 +66,8 @@ pub fn course(name: &str) -> PathBuf {
     let save = |name: &str, text: &[u8]| fs::write(folder.join(name), text).expect("it is there");
     save("README.md", b"# Monday <b>class</b>\n");
     save("dot.png", PICTURE);
-    let first = "![a dot](dot.png)\n\n```lab\n> SET a 1\nOK\n```\n\nNext: [two](02-the%20end.md)";
+    let first = "![a dot](dot.png)\n\n```lab\n7002> SET a 1\nOK\n```\n\n\
+        Next: [two](02-the%20end.md)";
     save("01-begin.md", lesson("The beginning", "", first).as_bytes());
     let second = "```lab\n> SET b 2\nOK\n```";
     save("02-the end.md", lesson("The end & more", "needs: begin\n", second).as_bytes());
@@ -180,7 +181,7 @@ async fn a_finished_variant_counts_for_its_lesson() {
     };
     let folder = course("a course with variants");
     let rows = "variants: |\n  foo\n  bar\n";
-    let source = lesson("Store foo", rows, "```lab\n> SET {a}foo 1\nOK\n```");
+    let source = lesson("Store foo", rows, "```lab\n> SET {b}foo 1\nOK\n```");
     fs::write(folder.join("03-store.md"), &source).expect("the folder is there");
     let out = folder.with_extension("site");
     assert!(publish(&folder, "--out", &out).status.success());
