@@ -5,6 +5,7 @@
 
 use hashslot_core::lab::Shelf;
 use hashslot_core::lesson::{Colour, Inline, Markdown, Node};
+use hashslot_core::words::is_cjk;
 use unicode_width::UnicodeWidthStr;
 
 use crate::terminal::{Ink, Terminal, harmless};
@@ -15,9 +16,15 @@ struct Word {
     pieces: Vec<(Ink, String)>,
     /// The line ends after it, full or not.
     is_last: bool,
+    /// No space comes before it: it continues Chinese or Japanese text.
+    is_joined: bool,
 }
 
 impl Word {
+    fn gap(&self) -> &'static str {
+        if self.is_joined { "" } else { " " }
+    }
+
     fn width(&self) -> usize {
         self.pieces.iter().map(|(_, text)| text.width()).sum()
     }
@@ -118,9 +125,13 @@ fn list_lines(
 fn table_lines(rows: &[Vec<Vec<Inline>>], terminal: &Terminal, lead: &str) -> Vec<String> {
     let cell = |inlines: &Vec<Inline>| {
         let words = words_of(inlines, Ink::Plain, terminal);
-        let width = words.iter().map(|word| word.width() + 1).sum::<usize>().saturating_sub(1);
-        let painted: Vec<String> = words.iter().map(|word| word.painted(terminal)).collect();
-        (painted.join(" "), width)
+        let (mut text, mut width) = (String::new(), 0);
+        for word in words {
+            let gap = if text.is_empty() { "" } else { word.gap() };
+            text.extend([gap, &word.painted(terminal)]);
+            width += gap.len() + word.width();
+        }
+        (text, width)
     };
     let rows: Vec<Vec<(String, usize)>> =
         rows.iter().map(|row| row.iter().map(cell).collect()).collect();
@@ -145,14 +156,14 @@ fn fill(inlines: &[Inline], ink: Ink, terminal: &Terminal, lead: Lead) -> Vec<St
     let (mut line, mut width) = (lead.first.to_owned(), lead.first.width());
     let mut is_empty = true;
     for word in words_of(inlines, ink, terminal) {
-        if !is_empty && width + 1 + word.width() > terminal.width {
+        if !is_empty && width + word.gap().len() + word.width() > terminal.width {
             lines.push(std::mem::replace(&mut line, lead.other.to_owned()));
             width = lead.other.width();
             is_empty = true;
         }
         if !is_empty {
-            line.push(' ');
-            width += 1;
+            line.push_str(word.gap());
+            width += word.gap().len();
         }
         line.push_str(&word.painted(terminal));
         width += word.width();
@@ -213,16 +224,36 @@ fn add_inlines(inlines: &[Inline], ink: Ink, terminal: &Terminal, words: &mut Ve
     }
 }
 
-/// Adds a text to the last word, and more words after each space.
+/// Adds a text to the last word, and more words after each space and between CJK letters.
 fn add_text(text: &str, ink: Ink, words: &mut Vec<Word>) {
     for (index, part) in text.split([' ', '\n', '\t']).enumerate() {
         if index > 0 {
             words.push(Word::default());
         }
-        if let (false, Some(word)) = (part.is_empty(), words.last_mut()) {
-            word.pieces.push((ink, harmless(part)));
+        let last = words.last().and_then(|word| word.pieces.last());
+        let mut before = last.and_then(|(_, text)| text.chars().next_back());
+        let mut begin = 0;
+        for (at, letter) in part.char_indices() {
+            if before.is_some_and(|before| may_break(before, letter)) {
+                add_piece(&part[begin..at], ink, words);
+                words.push(Word { is_joined: true, ..Word::default() });
+                begin = at;
+            }
+            before = Some(letter);
         }
+        add_piece(&part[begin..], ink, words);
     }
+}
+
+fn add_piece(text: &str, ink: Ink, words: &mut [Word]) {
+    if let (false, Some(word)) = (text.is_empty(), words.last_mut()) {
+        word.pieces.push((ink, harmless(text)));
+    }
+}
+
+/// No line begins with punctuation, or ends with an opening bracket.
+fn may_break(before: char, after: char) -> bool {
+    is_cjk(before) && is_cjk(after) && after.is_alphabetic() && !"（［「『【《〈".contains(before)
 }
 
 #[cfg(test)]
@@ -248,6 +279,11 @@ mod tests {
             "- nine",
         ];
         assert_eq!(plain(text, 15), expected);
+    }
+
+    #[test]
+    fn chinese_wraps_between_letters() {
+        assert_eq!(plain("这是第一，\n这是**第二**行。", 8), ["这是第", "一，这是", "第二行。"]);
     }
 
     #[test]

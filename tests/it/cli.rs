@@ -88,7 +88,7 @@ fn a_lesson_can_be_read_by_programs() {
 
 #[test]
 fn shipped_lessons_pass_their_test() {
-    let output = hashslot(&here(), &["test"], "");
+    let output = hashslot(&here(), &["test", "--strict"], "");
     assert_eq!(code(&output), 0);
     assert!(text(&output.stderr).is_empty());
     assert_golden("test-shipped.txt", &text(&output.stdout));

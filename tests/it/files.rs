@@ -109,6 +109,8 @@ fn variants(text: &str) -> Vec<(&'static str, Vec<u8>)> {
     };
     variants.extend([
         ("blanks at the ends", text.replace('\n', " \n").into_bytes()),
+        ("no last end", text.trim_end().as_bytes().to_vec()),
+        ("mixed ends", text.replacen('\n', "\r\n", 3).into_bytes()),
         ("double ends", text.replace('\n', "\r\r\n").into_bytes()),
         ("word processor", word(text)),
         ("tabs", text.replace("SET user:1 ", "SET\tuser:1\t").into_bytes()),
@@ -127,6 +129,25 @@ fn a_lesson_is_the_same_however_it_was_saved() {
     }
     let (_, said) = hashslot(&folder, &["run", "mine.md"], b"");
     assert!(said.contains("Lesson: Lesson #2 \u{2013} a key"), "{said}");
+}
+
+#[test]
+fn a_lesson_is_played_the_same_however_it_was_saved() {
+    let folder = folder("played");
+    let run = |bytes: &[u8]| {
+        fs::write(folder.join("mine.md"), bytes).unwrap();
+        hashslot(&folder, &["run", "mine.md"], b"")
+    };
+    let clean = run(LESSON.as_bytes());
+    for (name, bytes) in variants(LESSON) {
+        assert_eq!(run(&bytes), clean, "{name}");
+    }
+    assert_eq!(run(format!("\n \n{LESSON}\n \n\n").as_bytes()), clean, "blank lines around it");
+    // GBK, Shift JIS and Windows-1251 cannot be told apart.
+    for title in [&b"\xd6\xd0\xce\xc4"[..], b"\x93\xfa\x96\x7b", b"\xcf\xf0\xe8"] {
+        let (code, said) = run(&[b"---\ntitle: ", title, b"\n---\n"].concat());
+        assert!(code == 1 && said.contains("mine.md:2:") && said.contains("UTF-8"), "{said}");
+    }
 }
 
 #[test]

@@ -25,7 +25,9 @@ pub struct Play {
     pub(super) lesson: Arc<Lesson>,
     pub(super) learner: Learner,
     pub(super) screen: Screen,
-    /// How many findings were shown.
+    /// The lines of the lesson, for diagnostics.
+    lines: Vec<String>,
+    /// How many findings were looked at.
     told: usize,
     /// The branch whose counter-run was shown last.
     pub(super) counters_shown: usize,
@@ -34,7 +36,8 @@ pub struct Play {
 impl Play {
     pub fn new(lesson: Arc<Lesson>, learner: Learner, screen: Screen) -> Play {
         let player = Player::new(Arc::clone(&lesson));
-        Play { player, lesson, learner, screen, told: 0, counters_shown: 0 }
+        let lines = lesson.source.lines().map(str::to_owned).collect();
+        Play { player, lesson, learner, screen, lines, told: 0, counters_shown: 0 }
     }
 
     pub fn play(mut self) -> Result<(), Failure> {
@@ -201,8 +204,9 @@ impl Play {
     }
 
     fn show_findings(&mut self) -> Result<(), Failure> {
-        for finding in &self.player.findings()[self.told..] {
-            self.screen.show(&Item::Finding(finding.diagnostic(&self.lesson)))?;
+        for finding in self.player.findings()[self.told..].iter().filter(|it| !it.is_wording()) {
+            let diagnostic = finding.diagnostic_in(&self.lesson.file, &self.lines);
+            self.screen.show(&Item::Finding(diagnostic))?;
         }
         self.told = self.player.findings().len();
         Ok(())
@@ -210,7 +214,8 @@ impl Play {
 
     fn end(&mut self) -> Result<(), Failure> {
         let digest = format!("{:016x}", self.player.session().digest());
-        let (elapsed_us, findings) = (self.elapsed().micros(), self.told);
+        let findings = self.player.findings().iter().filter(|it| !it.is_wording()).count();
+        let elapsed_us = self.elapsed().micros();
         Ok(self.screen.show(&Item::End { elapsed_us, digest, findings })?)
     }
 

@@ -95,7 +95,8 @@ fn report<'a>(file: &'a str, session: &Session, ending: Ending) -> Report<'a> {
 fn tell(report: &Report<'_>, ending: Ending, out: &mut impl Write) -> io::Result<()> {
     let Report { file, inputs, digest, .. } = report;
     let length = short(Span::from_micros(report.elapsed_us));
-    writeln!(out, "{file}: {length} of virtual time, {inputs} entries, digest {digest}")?;
+    let entries = if *inputs == 1 { "entry" } else { "entries" };
+    writeln!(out, "{file}: {length} of virtual time, {inputs} {entries}, digest {digest}")?;
     let remark = ending.remark();
     writeln!(out, "{}", remark.as_deref().unwrap_or("The same digest as in the file."))
 }

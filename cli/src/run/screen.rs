@@ -2,6 +2,7 @@
 
 use std::io::{self, Write};
 
+use hashslot_core::view::counted;
 use hashslot_core::words::Span;
 
 use super::item::{
@@ -94,7 +95,7 @@ impl Text<'_> {
 
     fn title(&self, title: &str, about: &str, minutes: u32) -> Vec<String> {
         let terminal = self.terminal;
-        let length = format!("About {minutes} minutes.");
+        let length = format!("About {}.", counted(minutes.into(), "minute"));
         let mut lines = vec![terminal.paint(Ink::Dim, &format!("Lesson: {}", harmless(title)))];
         let about = prose::sentence(&format!("{about} {length}"), terminal, "");
         lines.extend(about.iter().map(|line| terminal.paint(Ink::Dim, line)));
@@ -225,7 +226,8 @@ impl Text<'_> {
 
     fn goal(&self, task: &Task) -> Vec<String> {
         let mut lines = prose::paragraph(&task.task.0, self.terminal, "Goal: ", "      ");
-        let tools = format!("      with {}, at most {} times", task.tools.join(", "), task.budget);
+        let times = counted(task.budget.into(), "time");
+        let tools = format!("      with {}, at most {times}", task.tools.join(", "));
         lines.push(self.terminal.paint(Ink::Dim, &harmless(&tools)));
         ended(lines)
     }
@@ -249,7 +251,8 @@ impl Text<'_> {
         let text = format!("The end, at {clock} of simulated time; digest {digest}.");
         let mut lines = vec![self.terminal.paint(Ink::Dim, &text)];
         if findings > 0 {
-            let text = format!("The run and the lesson disagree in {findings} places.");
+            let places = counted(findings as u64, "place");
+            let text = format!("The run and the lesson disagree in {places}.");
             lines.push(self.terminal.paint(Ink::Bad, &text));
         }
         lines

@@ -17,9 +17,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::{Parser, ValueEnum, ValueHint};
-use hashslot::course::{Course, Folder, Text};
+use hashslot::course::{Course, Folder, Text, broken_references};
 use hashslot_core::lab::Player;
-use hashslot_core::lesson::{Diagnostic, ErrorCodes, Finding, Lesson, Version, update};
+use hashslot_core::lesson::{Diagnostic, ErrorCodes, Lesson, Version, update};
 use hashslot_core::words::Document;
 
 use crate::errln;
@@ -40,6 +40,7 @@ Examples:
   hashslot test my-lesson.md               one file
   hashslot test docs/lessons/en            all lessons (*.md) in a folder
   hashslot test my-lesson.md --update      rewrite the expected output from the run
+  hashslot test my-lesson.md --strict      compare $ why, $ events and $ facts exactly, too
   hashslot test my-lesson.md --seeds 30    with 30 other seeds, too: is it true by chance?
   hashslot test my-lesson.md --seed 12     with this seed instead of its own
   hashslot test 8 --profile valkey-9       with the rules of another server: what differs?
@@ -68,6 +69,9 @@ pub struct TestArgs {
     /// With --update: change error codes, too
     #[arg(long, requires = "update")]
     accept: bool,
+    /// Fail also if the output of $ why, $ events or $ facts differs; otherwise that is a note
+    #[arg(long)]
+    strict: bool,
     /// Where the lessons are played
     #[arg(long, value_enum, default_value = "simulator", conflicts_with = "update")]
     on: On,
@@ -75,6 +79,9 @@ pub struct TestArgs {
     /// redis:7.0.15
     #[arg(long, value_name = "IMAGE")]
     image: Option<String>,
+    /// With real nodes: let the lesson send any command, and name any address
+    #[arg(long)]
+    allow_outside: bool,
     /// Play each lesson with the rules of this server instead of its own
     #[arg(long, value_name = "SERVER", value_parser = profile::parser())]
     #[arg(conflicts_with_all = ["update", "on"])]
@@ -137,6 +144,15 @@ pub fn run(args: &TestArgs) -> Result<(), Failure> {
             _ if args.search => with_search(found, args),
             _ => check(found, args)?,
         };
+        let broken = found.path.as_deref().map(broken_references).unwrap_or_default();
+        let outcome = match outcome {
+            Outcome::Passed(_) if !broken.is_empty() => Outcome::Failed(broken),
+            Outcome::Failed(wrong) => Outcome::Failed([wrong, broken].concat()),
+            Outcome::Updated { changes, left } => {
+                Outcome::Updated { changes, left: [left, broken].concat() }
+            }
+            other => other,
+        };
         report.add(&found.name, outcome)?;
     }
     report.end()?;
@@ -176,6 +192,7 @@ fn find(args: &TestArgs) -> Result<Vec<Found>, Failure> {
 fn read(found: &Found, profile: Option<Version>) -> Result<Arc<Lesson>, Vec<Diagnostic>> {
     let mut lesson = Lesson::parse_bytes(&found.name, &found.bytes)?;
     lesson.front.version = profile.unwrap_or(lesson.front.version);
+    lessons::note_config(&lesson);
     Ok(Arc::new(lesson))
 }
 
@@ -186,11 +203,17 @@ fn check(found: &Found, args: &TestArgs) -> Result<Outcome, Failure> {
         Ok(lesson) => lesson,
     };
     Ok(match args.on.real() {
-        None => match judge(&Player::test(Arc::clone(&lesson))) {
-            Outcome::Passed => variants::check(&lesson),
-            failed => failed,
-        },
-        Some(real) => outcome(&lesson, &live::play_on(real, args.image.as_deref(), &lesson)?),
+        None => {
+            let own = Outcome::of_test(&Player::test(Arc::clone(&lesson)), args.strict);
+            match own.findings().is_empty() {
+                true => variants::check(&lesson, args.strict).unwrap_or(own),
+                false => own,
+            }
+        }
+        Some(real) => {
+            let found = live::play_on(real, args.image.as_deref(), args.allow_outside, &lesson)?;
+            Outcome::of(&lesson, &found, args.strict)
+        }
     })
 }
 
@@ -204,8 +227,7 @@ fn with_seeds(found: &Found, args: &TestArgs) -> Outcome {
         Some(seed) => vec![seed],
         None => seeds::own_and_others(&lesson, args.seeds.unwrap_or(0)),
     };
-    let differs = seeds::play(&lesson, &seeds);
-    if differs.is_empty() { Outcome::Passed } else { Outcome::Failed(differs) }
+    seeds::play(&lesson, &seeds, args.strict)
 }
 
 /// Reads a lesson, plays it as its test, and looks for cheaper solutions of its goals.
@@ -216,19 +238,7 @@ fn with_search(found: &Found, args: &TestArgs) -> Outcome {
     };
     let player = Player::test(Arc::clone(&lesson));
     let cheaper = Player::search(Arc::clone(&lesson), TRIES_MAX);
-    outcome(&lesson, &[player.findings(), &cheaper].concat())
-}
-
-fn judge(player: &Player) -> Outcome {
-    outcome(player.lesson(), player.findings())
-}
-
-fn outcome(lesson: &Lesson, found: &[Finding]) -> Outcome {
-    let found: Vec<Diagnostic> = found.iter().map(|one| one.diagnostic(lesson)).collect();
-    match found.is_empty() {
-        true => Outcome::Passed,
-        false => Outcome::Failed(found),
-    }
+    Outcome::of(&lesson, &[player.findings(), &cheaper].concat(), args.strict)
 }
 
 /// Plays a lesson and writes what it printed into its file, in the encoding that this has.
@@ -247,7 +257,7 @@ fn rewrite(found: &Found, path: &Path, codes: ErrorCodes) -> Result<Outcome, Fai
         Err(refused) => return Ok(Outcome::Failed(refused)),
     };
     if new == lesson.source {
-        return Ok(judge(&player));
+        return Ok(Outcome::of_test(&player, true));
     }
     let unchanged = |why: &str| Failure::new(format!("{} was not changed: {why}", path.display()));
     // Only a file that is a lesson again may take the place of one.
@@ -263,7 +273,7 @@ fn rewrite(found: &Found, path: &Path, codes: ErrorCodes) -> Result<Outcome, Fai
     }
     file::replace(path, &bytes).map_err(|error| unchanged(&error.to_string()))?;
     let changes = Change::between(&lesson.source, &new);
-    let left = match judge(&Player::test(Arc::new(updated))) {
+    let left = match Outcome::of_test(&Player::test(Arc::new(updated)), true) {
         Outcome::Failed(left) => left,
         _ => Vec::new(),
     };

@@ -4,7 +4,9 @@
 
 use std::io::Write;
 
-use hashslot_core::lesson::{Diagnostic, render_all};
+use hashslot_core::lab::Player;
+use hashslot_core::lesson::{Diagnostic, Finding, Lesson, render_all};
+use hashslot_core::view::counted;
 use serde::Serialize;
 
 use super::difference::{Change, Way};
@@ -14,16 +16,14 @@ use crate::{errln, output};
 
 /// How one lesson did.
 pub enum Outcome {
-    Passed,
+    /// With the differences that only a strict test refuses.
+    Passed(Vec<Diagnostic>),
     /// The run differs from the lesson.
     Failed(Vec<Diagnostic>),
     /// The lesson cannot be read.
     Broken(Vec<Diagnostic>),
     /// The file was rewritten; what is left is for the author.
-    Updated {
-        changes: Vec<Change>,
-        left: Vec<Diagnostic>,
-    },
+    Updated { changes: Vec<Change>, left: Vec<Diagnostic> },
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -47,23 +47,62 @@ pub struct Report {
 #[derive(Serialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 enum Row<'a> {
-    Lesson { file: &'a str, result: &'a str, findings: &'a [Diagnostic], changes: &'a [Change] },
-    End { lessons: usize, passed: usize, failed: usize, updated: usize },
+    Lesson {
+        file: &'a str,
+        result: &'a str,
+        findings: &'a [Diagnostic],
+        notes: &'a [Diagnostic],
+        changes: &'a [Change],
+    },
+    End {
+        lessons: usize,
+        passed: usize,
+        failed: usize,
+        updated: usize,
+    },
 }
 
+const WORDING_HELP: &str =
+    "new versions of hashslot may explain this in other words; --update writes the new ones";
+
 impl Outcome {
+    /// The outcome of a run. Unless the test is strict, reworded explanations are only notes.
+    pub fn of(lesson: &Lesson, found: &[Finding], is_strict: bool) -> Outcome {
+        let lines: Vec<&str> = lesson.source.lines().collect();
+        let diagnostic = |finding: &Finding| finding.diagnostic_in(&lesson.file, &lines);
+        let errors = found.iter().filter(|finding| is_strict || !finding.is_wording());
+        let errors: Vec<Diagnostic> = errors.map(diagnostic).collect();
+        if !errors.is_empty() {
+            return Outcome::Failed(errors);
+        }
+        let note =
+            |it: Diagnostic| Diagnostic { help: format!("{}\n{WORDING_HELP}", it.help), ..it };
+        Outcome::Passed(found.iter().map(diagnostic).map(note).collect())
+    }
+
+    pub fn of_test(player: &Player, is_strict: bool) -> Outcome {
+        Outcome::of(player.lesson(), player.findings(), is_strict)
+    }
+
+    fn notes(&self) -> &[Diagnostic] {
+        match self {
+            Outcome::Passed(notes) => notes,
+            Outcome::Failed(_) | Outcome::Broken(_) | Outcome::Updated { .. } => &[],
+        }
+    }
+
     fn name(&self) -> &'static str {
         match self {
-            Outcome::Passed => "passed",
+            Outcome::Passed(_) => "passed",
             Outcome::Failed(_) => "failed",
             Outcome::Broken(_) => "broken",
             Outcome::Updated { .. } => "updated",
         }
     }
 
-    fn findings(&self) -> &[Diagnostic] {
+    pub fn findings(&self) -> &[Diagnostic] {
         match self {
-            Outcome::Passed => &[],
+            Outcome::Passed(_) => &[],
             Outcome::Failed(found) | Outcome::Broken(found) => found,
             Outcome::Updated { left, .. } => left,
         }
@@ -72,7 +111,7 @@ impl Outcome {
     fn changes(&self) -> &[Change] {
         match self {
             Outcome::Updated { changes, .. } => changes,
-            Outcome::Passed | Outcome::Failed(_) | Outcome::Broken(_) => &[],
+            Outcome::Passed(_) | Outcome::Failed(_) | Outcome::Broken(_) => &[],
         }
     }
 }
@@ -97,6 +136,7 @@ impl Report {
                 file: name,
                 result: outcome.name(),
                 findings: outcome.findings(),
+                notes: outcome.notes(),
                 changes: outcome.changes(),
             }),
             Form::Text => self.write_text(name, &outcome),
@@ -117,6 +157,9 @@ impl Report {
             writeln!(out, "{}", self.out.paint(ink, &text))?;
         }
         out.flush()?;
+        for note in outcome.notes() {
+            errln!("\n{}", note.render_note(self.err.colour));
+        }
         if !is_right {
             errln!("\n{}", render_all(outcome.findings(), self.err.colour));
         }
@@ -135,7 +178,9 @@ impl Report {
             })?,
             Form::Text => {
                 let ink = if failed == 0 { Ink::Good } else { Ink::Bad };
-                let text = format!("{} of {} lessons are right", self.passed, self.all);
+                let verb = if self.passed == 1 || self.all == 1 { "is" } else { "are" };
+                let all = counted(self.all as u64, "lesson");
+                let text = format!("{} of {all} {verb} right", self.passed);
                 writeln!(output::stdout(), "{}", self.out.paint(ink, &text))?;
             }
         }

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use hashslot_core::lab::Player;
-use hashslot_core::lesson::{Diagnostic, Lesson};
+use hashslot_core::lesson::Lesson;
 
+use super::report::Outcome;
 use crate::parallel;
 
 /// The lesson's own seed and so many others, the smallest first.
@@ -16,12 +17,18 @@ pub fn own_and_others(lesson: &Lesson, count: u64) -> Vec<u64> {
 
 /// Plays a lesson with each of the seeds, as many at once as there are processors. What differs
 /// under the first of them that fails; the message says which seeds fail.
-pub fn play(lesson: &Arc<Lesson>, seeds: &[u64]) -> Vec<Diagnostic> {
-    let found = parallel::map(seeds, |&seed| (seed, found_with(lesson, seed)));
-    let mut failed: Vec<_> = found.into_iter().filter(|(_, found)| !found.is_empty()).collect();
+pub fn play(lesson: &Arc<Lesson>, seeds: &[u64], is_strict: bool) -> Outcome {
+    let play =
+        |&seed: &u64| (seed, Outcome::of_test(&Player::test_with_seed(lesson, seed), is_strict));
+    let (mut failed, passed): (Vec<_>, Vec<_>) =
+        parallel::map(seeds, play).into_iter().partition(|(_, it)| !it.findings().is_empty());
     failed.sort_by_key(|(seed, _)| *seed);
     let which: Vec<String> = failed.iter().map(|(seed, _)| seed.to_string()).collect();
-    let Some((first, mut found)) = failed.into_iter().next() else { return Vec::new() };
+    let Some((first, outcome)) = failed.first() else {
+        let own = passed.into_iter().find(|(seed, _)| seeds.first() == Some(seed));
+        return own.map_or(Outcome::Passed(Vec::new()), |(_, outcome)| outcome);
+    };
+    let mut found = outcome.findings().to_vec();
     for one in &mut found {
         one.message.push_str(&format!(", with seed {first}"));
     }
@@ -29,10 +36,5 @@ pub fn play(lesson: &Arc<Lesson>, seeds: &[u64]) -> Vec<Diagnostic> {
         let count = seeds.len();
         last.help.push_str(&format!("\nof {count} seeds, these fail: {}", which.join(" ")));
     }
-    found
-}
-
-fn found_with(lesson: &Lesson, seed: u64) -> Vec<Diagnostic> {
-    let player = Player::test_with_seed(lesson, seed);
-    player.findings().iter().map(|one| one.diagnostic(player.lesson())).collect()
+    Outcome::Failed(found)
 }

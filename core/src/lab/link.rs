@@ -81,6 +81,8 @@ pub enum LinkError {
     Damaged,
     #[error("this link would take hours to play, so it does not open")]
     Endless,
+    #[error("this link unpacks to more than 4 MB, which is too large to open; ask for a new link")]
+    TooLarge,
 }
 
 impl From<LinkError> for String {
@@ -152,7 +154,7 @@ pub fn read(text: &str) -> Result<Saved, LinkError> {
         return Err(if is_number { LinkError::Version } else { LinkError::Damaged });
     }
     let packed = packed_in(packed).ok_or(LinkError::Damaged)?;
-    let json = unpack(&packed).ok_or(LinkError::Damaged)?;
+    let json = unpack(&packed)?;
     let json = str::from_utf8(&json).map_err(|_| LinkError::Version)?;
     serde_json::from_str(json).map_err(|_| LinkError::Version)
 }
@@ -177,14 +179,18 @@ fn checksum(bytes: &[u8]) -> [u8; 4] {
     ((digest.value() >> 32) as u32).to_be_bytes()
 }
 
-/// What was packed; nothing if any of it is missing or wrong, or if more stands behind it.
-fn unpack(packed: &[u8]) -> Option<Vec<u8>> {
+/// Inflates at most [`UNPACKED_MAX`] bytes. Missing or trailing input counts as damage.
+fn unpack(packed: &[u8]) -> Result<Vec<u8>, LinkError> {
     let mut unpacked = vec![0; UNPACKED_MAX];
     let mut state = InflateState::new_boxed(DataFormat::Raw);
     let done = inflate(&mut state, packed, &mut unpacked, MZFlush::Finish);
     let is_whole = done.status == Ok(MZStatus::StreamEnd) && done.bytes_consumed == packed.len();
     unpacked.truncate(done.bytes_written);
-    is_whole.then_some(unpacked)
+    match is_whole {
+        true => Ok(unpacked),
+        false if unpacked.len() == UNPACKED_MAX => Err(LinkError::TooLarge),
+        false => Err(LinkError::Damaged),
+    }
 }
 
 #[cfg(test)]

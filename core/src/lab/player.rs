@@ -189,6 +189,10 @@ impl Player {
             }
             RunnerAsk::Fork { option } => self.fork_at_mark(*option),
             RunnerAsk::Back => {
+                // No test returns to a counter-run, and each goal would copy all of them.
+                if self.mode == Mode::Test {
+                    self.session.drop_branch(self.session.current());
+                }
                 self.session.switch(LESSON);
                 Observation::Seen
             }

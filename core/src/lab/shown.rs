@@ -112,7 +112,7 @@ fn commands(trace: &Trace, moments: &Moments, until: usize, origin: Time) -> Vec
         let event = trace.get(position).filter(|_| !moments.is_moment(position))?;
         let EventKind::Step(step) = &event.kind else { return None };
         let (elapsed, moment) = (event.at.since(origin), Moment::Step);
-        Some(Mark { elapsed, position, moment, text: step.recorded(), label: label_of(step) })
+        Some(Mark { elapsed, position, moment, text: step.to_string(), label: label_of(step) })
     };
     let all = moments.commands();
     let (before, after) = all.split_at(all.partition_point(|&at| at < until));
@@ -124,7 +124,7 @@ fn commands(trace: &Trace, moments: &Moments, until: usize, origin: Time) -> Vec
 /// The first words of a step: `kill 7001`, `GET user:1`, `MEET`.
 fn label_of(step: &Step) -> String {
     const LABEL_MAX: usize = 16;
-    let text = step.recorded();
+    let text = step.to_string();
     let mut words = text.split(' ').skip(1);
     match (words.next().unwrap_or_default(), words.next(), step) {
         (_, _, Step::Partition(_) | Step::Cut { .. } | Step::Drop { .. } | Step::Slow { .. }) => {
@@ -183,7 +183,7 @@ fn since_fault(trace: &Trace, marks: &[Mark], elapsed: Span) -> Option<(String, 
     let fault = marks.iter().rev().find(is_past_fault)?;
     let EventKind::Step(step) = &trace.get(fault.position)?.kind else { return None };
     let ago = Span::from_micros(elapsed.micros() - fault.elapsed.micros());
-    let step = step.recorded();
+    let step = step.to_string();
     Some((step.strip_prefix("$ ").unwrap_or(&step).to_owned(), ago))
 }
 

@@ -12,7 +12,9 @@ use std::sync::Arc;
 use super::attempt::Attempt;
 use super::player::{LESSON, Player};
 use super::transcript;
-use crate::lesson::{Block, Finding, Flaw, Goal, Lesson, Mode, Observation, RunnerAsk, Use, What};
+use crate::lesson::{
+    Block, Finding, Flaw, Goal, Lesson, Mode, Observation, RunnerAsk, Use, What, error_of,
+};
 use crate::words::{Span, Time};
 use crate::world::session::Session;
 use crate::world::step::{Line, Port, Step, VERBS};
@@ -64,6 +66,8 @@ fn flaw_of_solution(mut session: Session, goal: &Goal) -> Option<Finding> {
     let wrong = |line, flaw| Some(Finding::Goal { line, flaw });
     session.fork("a solution");
     let mut since = session.now();
+    // The first error that no condition asks for. It matters only if the goal is missed.
+    let mut error = None;
     for (index, counter) in goal.solution.iter().enumerate() {
         if index > 0 && is_reached(&session, goal, since) {
             return wrong(counter.line, Flaw::Needless);
@@ -73,6 +77,12 @@ fn flaw_of_solution(mut session: Session, goal: &Goal) -> Option<Finding> {
         if let Some(hint) = printed.iter().find_map(|line| line.strip_prefix("(refused) ")) {
             return wrong(counter.line, Flaw::Refused(hint.to_owned()));
         }
+        if error.is_none()
+            && !goal.wanted.iter().any(|it| it.is_answered_by(&counter.step, &printed))
+        {
+            error =
+                error_of(&counter.step, &printed).map(|help| (counter.line, Flaw::Refused(help)));
+        }
         let is_tool = goal.use_of(&counter.step) == Use::Tool;
         if is_tool && goal.cost(&counter.step, &printed) > 1 {
             return wrong(counter.line, Flaw::Redirected);
@@ -80,7 +90,8 @@ fn flaw_of_solution(mut session: Session, goal: &Goal) -> Option<Finding> {
     }
     let attempt = Attempt::of(&session, goal, LESSON)?;
     let missing = attempt.missing(since).first().map(|wanted| wanted.line)?;
-    wrong(missing, Flaw::Missed)
+    let (line, flaw) = error.unwrap_or((missing, Flaw::Missed));
+    wrong(line, flaw)
 }
 
 impl Player {

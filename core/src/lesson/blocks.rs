@@ -10,7 +10,7 @@ use crate::words::TextError;
 use super::diagnostic::Findings;
 use super::markdown::{Markdown, extensions};
 use super::names::Names;
-use super::{Block, Prose, goal, lab, look, predict, quiz};
+use super::{Block, Prose, goal, lab, look, normalize, predict, quiz};
 
 /// A live block: its info string and its lines.
 pub(super) struct Fence<'a> {
@@ -63,23 +63,32 @@ const KINDS: &[(&str, Read)] = &[
 
 /// Reads the body, which begins at this line, counted from 0.
 pub(super) fn read(body: usize, findings: &mut Findings, names: &mut Names) -> Vec<Block> {
-    let source = findings.lines()[body.min(findings.lines().len())..].join("\n");
+    let source = markdown(findings.lines().iter().skip(body).copied());
+    let line_ends: Vec<usize> = source.match_indices('\n').map(|(at, _)| at).collect();
+    let line_at = |byte: usize| body + line_ends.partition_point(|&end| end < byte) + 1;
     let mut blocks = Vec::new();
     let mut prose_from = 0;
     for found in fences(&source) {
-        let line = body + source[..found.range.start].matches('\n').count() + 1;
-        let Some(read) = kind_of(&found, line, findings) else {
+        let line = line_at(found.range.start);
+        let Some((kind, read)) = kind_of(&found, line, findings) else {
             continue;
         };
-        blocks.extend(prose(&source, prose_from..found.range.start, body));
+        blocks.extend(prose(&source, prose_from..found.range.start, line_at));
         prose_from = found.range.end;
         let Some(fence) = open(&found, line, findings) else {
             continue;
         };
+        let lines = normalize::live_lines(kind, &fence.lines);
+        let fence = Fence { lines: lines.iter().map(String::as_str).collect(), ..fence };
         blocks.extend(read(&fence, findings, names));
     }
-    blocks.extend(prose(&source, prose_from..source.len(), body));
+    blocks.extend(prose(&source, prose_from..source.len(), line_at));
     blocks
+}
+
+/// Lines as one text, with their block markers in ASCII.
+fn markdown<'a>(lines: impl Iterator<Item = &'a str>) -> String {
+    lines.map(normalize::markdown_line).collect::<Vec<_>>().join("\n")
 }
 
 /// A fenced block, as Markdown has it.
@@ -110,7 +119,7 @@ fn fences(source: &str) -> Vec<Found> {
 }
 
 /// What reads a block, if it is a live one and stands where it may.
-fn kind_of(found: &Found, line: usize, findings: &mut Findings) -> Option<Read> {
+fn kind_of(found: &Found, line: usize, findings: &mut Findings) -> Option<(&'static str, Read)> {
     let word = found.info.split_whitespace().next()?;
     let Some((name, read)) = KINDS.iter().find(|(name, _)| *name == word) else {
         warn_if_nearly(word, line, findings);
@@ -121,7 +130,7 @@ fn kind_of(found: &Found, line: usize, findings: &mut Findings) -> Option<Read> 
         findings.add_line(line, message, "put its fences at the left margin");
         return None;
     }
-    Some(*read)
+    Some((name, *read))
 }
 
 /// `Lab` or `labs` would silently be a block of plain text.
@@ -155,7 +164,7 @@ fn open<'a>(found: &Found, line: usize, findings: &mut Findings<'a>) -> Option<F
     let rest = &findings.lines()[line..];
     let end = rest.iter().position(|text| is_closing(text) || opens_block(text, mark, width));
     let Some(count) = end.filter(|&count| is_closing(rest[count])) else {
-        let fence = opening.trim_start()[..width].to_owned();
+        let fence = mark.to_string().repeat(width);
         let (message, help) = match end {
             None => {
                 ("this block is never closed".to_owned(), format!("end it with a line {fence}"))
@@ -192,7 +201,8 @@ fn opens_block(text: &str, mark: char, width: usize) -> bool {
 
 /// The line, from 1, of a block of any kind that the text does not close.
 pub(super) fn unclosed(source: &str) -> Option<usize> {
-    let last = fences(source).into_iter().rfind(|found| found.depth == 0)?;
+    let source = markdown(source.lines());
+    let last = fences(&source).into_iter().rfind(|found| found.depth == 0)?;
     let text = source[last.range.clone()].trim();
     let mark = text.chars().next()?;
     let width = text.chars().take_while(|&c| c == mark).count();
@@ -218,15 +228,11 @@ fn place_of(found: &Found, line: usize, findings: &mut Findings) -> Option<Where
     }
 }
 
-fn prose(source: &str, range: Range<usize>, body: usize) -> Option<Block> {
+fn prose(source: &str, range: Range<usize>, line_at: impl Fn(usize) -> usize) -> Option<Block> {
     let text = &source[range.clone()];
     let trimmed = text.trim_start_matches(['\n', '\r', ' ']);
     let begin = range.start + (text.len() - trimmed.len());
     let trimmed = trimmed.trim_end();
-    (!trimmed.is_empty()).then(|| {
-        Block::Prose(Prose {
-            line: body + source[..begin].matches('\n').count() + 1,
-            text: Markdown::parse(trimmed),
-        })
-    })
+    (!trimmed.is_empty())
+        .then(|| Block::Prose(Prose { line: line_at(begin), text: Markdown::parse(trimmed) }))
 }

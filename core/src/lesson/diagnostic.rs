@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use serde::{Deserialize, Serialize};
 
-use crate::words::{TextError, Unreadable};
+use crate::words::{TextError, Unreadable, is_cjk};
 
 /// A mistake in a file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,24 +37,38 @@ impl Diagnostic {
     /// Why a file is not read.
     pub fn of_file(file: &str, unreadable: Unreadable) -> Diagnostic {
         let Unreadable { line, error, text } = unreadable;
-        Diagnostic { text, ..diagnostic(file, &[], line, error) }
+        diagnostic(file, &text, line, error)
     }
 
     /// The diagnostic as text of a few lines, with a newline at the end.
     pub fn render(&self, colour: Colour) -> String {
+        self.render_as("error", "1;31", colour)
+    }
+
+    /// Like [`Diagnostic::render`], for a difference that fails no test.
+    pub fn render_note(&self, colour: Colour) -> String {
+        self.render_as("note", "1;33", colour)
+    }
+
+    fn render_as(&self, level: &str, level_code: &str, colour: Colour) -> String {
         let paint = |code: &str, text: &str| match colour {
             Colour::Plain => text.to_owned(),
             Colour::Ansi => format!("\x1b[{code}m{text}\x1b[0m"),
         };
-        let (red, blue) = (|text: &str| paint("1;31", text), |text: &str| paint("1;34", text));
+        let blue = |text: &str| paint("1;34", text);
         let number = self.line.to_string();
         let margin = " ".repeat(number.len());
         let bar = blue("|");
         let (shown, column) = self.window();
-        let marks = "^".repeat(self.length.clamp(1, SHOWN_MAX));
-        let marks = format!("{}{}", " ".repeat(column - 1), red(&marks));
+        let length = self.length.clamp(1, SHOWN_MAX);
+        // A terminal gives a CJK character two columns.
+        let width = |skipped: usize, count: usize| {
+            count + shown.chars().skip(skipped).take(count).filter(|&it| is_cjk(it)).count()
+        };
+        let marks = paint(level_code, &"^".repeat(width(column - 1, length)));
+        let marks = format!("{}{marks}", " ".repeat(width(0, column - 1)));
         let mut text = String::new();
-        let _ = writeln!(text, "{}: {}", red("error"), paint("1", &self.message));
+        let _ = writeln!(text, "{}: {}", paint(level_code, level), paint("1", &self.message));
         let arrow = blue("-->");
         let _ = writeln!(text, "{margin}{arrow} {}:{}:{}", self.file, self.line, self.column);
         let _ = writeln!(text, "{margin} {bar}");
@@ -116,7 +130,8 @@ impl<'a> Findings<'a> {
     /// Reports a mistake in a line, numbered from 1.
     pub fn add(&mut self, line: usize, error: TextError) {
         if self.found.len() < FOUND_MAX {
-            self.found.push(diagnostic(self.file, &self.lines, line, error));
+            let text = self.lines.get(line.wrapping_sub(1)).copied().unwrap_or("");
+            self.found.push(diagnostic(self.file, text, line, error));
         }
     }
 
@@ -135,8 +150,8 @@ impl<'a> Findings<'a> {
     }
 }
 
-/// A mistake in a line of a source, numbered from 1.
-pub(super) fn diagnostic(file: &str, lines: &[&str], line: usize, error: TextError) -> Diagnostic {
+/// A mistake in the line with this text, numbered from 1.
+pub(super) fn diagnostic(file: &str, text: &str, line: usize, error: TextError) -> Diagnostic {
     Diagnostic {
         file: file.to_owned(),
         line,
@@ -144,12 +159,12 @@ pub(super) fn diagnostic(file: &str, lines: &[&str], line: usize, error: TextErr
         length: error.length,
         message: error.message,
         help: error.help,
-        text: lines.get(line.wrapping_sub(1)).copied().unwrap_or("").to_owned(),
+        text: text.to_owned(),
     }
 }
 
 /// The lines of a text without their ends, `\r\n` or `\n`.
-pub(super) fn lines_of(source: &str) -> Vec<&str> {
+fn lines_of(source: &str) -> Vec<&str> {
     let lines = source.split('\n');
     lines.map(|line| line.strip_suffix('\r').unwrap_or(line)).collect()
 }

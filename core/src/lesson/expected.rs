@@ -147,31 +147,25 @@ pub fn matches(expected: &[ExpectedLine], output: &[String], order: Order, ids: 
     is_match
 }
 
-/// Tries lines from the first on; `...` takes as few as it can. `reached[i]` holds the ids on one
-/// way to match the expected lines so far with the first `i` lines of output.
+/// Tries lines from the first on; `...` takes as few as it can. `reached` has each number of output
+/// lines that the expected lines so far can match, ascending, with the ids of one such match.
 fn match_in_order(expected: &[ExpectedLine], output: &[String], ids: &Ids) -> Option<Ids> {
-    let mut reached: Vec<Option<Ids>> = vec![None; output.len() + 1];
-    reached[0] = Some(ids.clone());
+    let mut reached = vec![(0, ids.clone())];
     for line in expected {
-        let mut next: Vec<Option<Ids>> = vec![None; output.len() + 1];
-        match &line.pattern {
+        reached = match &line.pattern {
             Pattern::Lines => {
-                let mut open: Option<Ids> = None;
-                for (index, way) in reached.into_iter().enumerate() {
-                    open = open.or(way);
-                    next[index] = open.clone();
-                }
+                let (first, ids) = reached.first()?;
+                (*first..=output.len()).map(|count| (count, ids.clone())).collect()
             }
             Pattern::Pieces(pieces) => {
-                for (index, text) in output.iter().enumerate() {
-                    let way = reached[index].as_ref();
-                    next[index + 1] = way.and_then(|ids| match_line(pieces, text, ids));
-                }
+                let advance = |(count, ids): &(usize, Ids)| {
+                    Some((count + 1, match_line(pieces, output.get(*count)?, ids)?))
+                };
+                reached.iter().filter_map(advance).collect()
             }
-        }
-        reached = next;
+        };
     }
-    reached.pop().flatten()
+    reached.pop().filter(|(count, _)| *count == output.len()).map(|(_, ids)| ids)
 }
 
 /// Pairs each expected line with another line of output; `...` allows lines without a partner.
@@ -182,6 +176,7 @@ fn match_as_set(expected: &[ExpectedLine], output: &[String], ids: &Ids) -> Opti
     if output.len() < patterns.len() || (output.len() > patterns.len() && !may_have_more) {
         return None;
     }
+    let (patterns, output) = without_literals(patterns, output)?;
     let mut partner: Vec<Option<usize>> = vec![None; output.len()];
     for pattern in 0..patterns.len() {
         let mut tried = vec![false; output.len()];
@@ -196,6 +191,25 @@ fn match_as_set(expected: &[ExpectedLine], output: &[String], ids: &Ids) -> Opti
         }
     }
     Some(found)
+}
+
+/// Removes each pattern without wildcards and one line equal to it, so that the quadratic search
+/// sees only the rest. `None` if such a line is missing.
+fn without_literals(
+    mut patterns: Vec<Vec<Piece>>,
+    mut output: Vec<&str>,
+) -> Option<(Vec<Vec<Piece>>, Vec<&str>)> {
+    let mut missing: BTreeMap<String, usize> = BTreeMap::new();
+    for literal in patterns.extract_if(.., |pieces| matches!(pieces[..], [Piece::Text(_)])) {
+        if let Some(Piece::Text(text)) = literal.into_iter().next() {
+            *missing.entry(text).or_default() += 1;
+        }
+    }
+    output.retain(|line| {
+        let count = missing.get_mut(&*Typed::Output.line(line.trim_end()));
+        count.filter(|count| **count > 0).map(|count| *count -= 1).is_none()
+    });
+    missing.values().all(|&count| count == 0).then_some((patterns, output))
 }
 
 /// Finds a line for a pattern, moving earlier pairs out of the way if they have another choice.

@@ -3,9 +3,9 @@
 use serde::{Deserialize, Serialize};
 
 use crate::words::TextError;
-use crate::world::step::Line;
+use crate::world::step::{Ask, Line, Port, Step};
 
-use super::diagnostic::Diagnostic;
+use super::diagnostic::{Diagnostic, diagnostic};
 use super::expected::{ExpectedLine, Ids, Order, Pattern, matches, trimmed};
 use super::{Exchange, Lesson};
 
@@ -27,6 +27,8 @@ pub enum Finding {
     Goal { line: usize, flaw: Flaw },
     /// The option that matches names another slot than the redirect that was printed.
     OtherSlot { option: usize, got: Vec<String> },
+    /// A counter-run does not make its option right, and its step in `line` printed this error.
+    CounterError { line: usize, error: String },
 }
 
 /// What can be wrong with a goal.
@@ -125,8 +127,24 @@ impl Mismatch {
 }
 
 impl Finding {
-    /// The finding as a mistake of the lesson, with its place.
+    /// Whether only the sentences of `$ why`, `$ events` or `$ facts` differ. Any release may
+    /// reword them, so only a strict test fails.
+    pub fn is_wording(&self) -> bool {
+        let Finding::Output(Mismatch { action: Line::Ask(ask), got, .. }) = self else {
+            return false;
+        };
+        matches!(ask, Ask::Why(_) | Ask::Events { .. } | Ask::Facts(_))
+            && !got.iter().any(|line| line.starts_with("(refused) "))
+    }
+
+    /// The finding as a mistake of the lesson, with its place. Reads the whole source: for many
+    /// findings, use [`Finding::diagnostic_in`].
     pub fn diagnostic(&self, lesson: &Lesson) -> Diagnostic {
+        self.diagnostic_in(&lesson.file, &lesson.source.lines().collect::<Vec<_>>())
+    }
+
+    /// The finding as a mistake in the file with these lines.
+    pub fn diagnostic_in(&self, file: &str, lines: &[impl AsRef<str>]) -> Diagnostic {
         let (line, message, help) = match self {
             Finding::Output(mismatch) => (
                 mismatch.place(),
@@ -154,16 +172,34 @@ impl Finding {
                 "this counter-run does not make its option right".to_owned(),
                 format!("after it, the option above should be right\n{}", shown(got)),
             ),
+            Finding::CounterError { line, error } => {
+                (*line, "this step of the counter-run failed".to_owned(), error.clone())
+            }
             Finding::Goal { line, flaw } => {
                 let (message, help) = flaw.words();
                 (*line, message.to_owned(), help)
             }
         };
-        let text = lesson.source.lines().nth(line - 1).unwrap_or("");
+        let text = lines.get(line - 1).map_or("", AsRef::as_ref);
         let indent = text.chars().take_while(|c| c.is_whitespace()).count();
         let length = text.trim().chars().count();
-        lesson.diagnostic(line, TextError::new(indent + 1, length, message, help))
+        diagnostic(file, text, line, TextError::new(indent + 1, length, message, help))
     }
+}
+
+/// The error that a step printed, if any, with advice on a port in the place of a node id.
+pub(crate) fn error_of(step: &Step, printed: &[String]) -> Option<String> {
+    let is_error = |line: &&String| line.starts_with("(error) ") || line.starts_with("(refused) ");
+    let error = printed.iter().find(is_error)?;
+    let mut help = format!("got: {error}");
+    if let Step::Command { args, .. } = step
+        && let Some(port) = error.rsplit(' ').next().and_then(Port::parse)
+        && error.contains("node")
+        && args.iter().any(|arg| *arg == port.to_string())
+    {
+        help.push_str(&format!("\nthis command needs the id of the node: write `<id {port}>`"));
+    }
+    Some(help)
 }
 
 /// As many lines of output as a diagnostic shows.
@@ -176,7 +212,8 @@ fn shown(got: &[String]) -> String {
     let mut lines: Vec<String> =
         got.iter().take(SHOWN_LINES_MAX).map(|line| format!("got: {line}")).collect();
     if got.len() > SHOWN_LINES_MAX {
-        lines.push(format!("and {} more lines", got.len() - SHOWN_LINES_MAX));
+        let more = got.len() - SHOWN_LINES_MAX;
+        lines.push(format!("and {more} more {}", if more == 1 { "line" } else { "lines" }));
     }
     lines.join("\n")
 }

@@ -5,7 +5,9 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::config;
 use super::diagnostic::Findings;
+use super::normalize;
 use super::settings::{self, Keys, Mistake, Placed, Settings};
 use super::staging::{self, Staging};
 use super::written::as_yaml;
@@ -22,6 +24,9 @@ pub struct FrontMatter {
     pub about: String,
     /// How long the lesson takes.
     pub minutes: u32,
+    /// The language of the text as a BCP 47 tag, such as `zh-Hans`.
+    #[serde(default)]
+    pub lang: Option<String>,
     /// The belief that the lesson attacks, as people say it.
     pub misconception: String,
     /// The lessons that come first, by the names of their files without number and ending.
@@ -38,6 +43,9 @@ pub struct FrontMatter {
     pub cluster: Stage,
     #[serde(default)]
     pub staging: Staging,
+    /// The redis.conf of every node; empty if there is none.
+    #[serde(default)]
+    pub config: String,
 }
 
 /// The nodes that a lesson begins with: a cluster that is formed, settled and without keys, or
@@ -109,12 +117,14 @@ const KEYS: Keys = &[
     ("about", "about: How six nodes notice that one is gone."),
     ("minutes", "minutes: 15"),
     ("misconception", "misconception: \"The cluster knows that a node is dead.\""),
+    ("lang", "lang: zh"),
     ("needs", "needs: hash-slots, redirects"),
     ("broken-rule", "broken-rule: forgets-votes"),
     ("variants", "variants: |\n    user:1, 7001\n    user:2, 7002"),
     ("layers", "layers: keys, clients, opinions"),
     ("follow", "follow: user:1, cart:7"),
     ("names", "names: 7001 = database, app = Ann"),
+    ("config", "config: |\n    appendonly yes\n    maxmemory 100mb"),
     ("cluster", "cluster: { masters: 3, replicas: 1, node-timeout: 5s, seed: 7 }"),
     ("servers", "servers: 5 standalone"),
     ("sentinel", "sentinel: { replicas: 2, sentinels: 3, down-after: 5s }"),
@@ -164,7 +174,8 @@ pub(super) fn find(findings: &mut Findings) -> Option<(std::ops::Range<usize>, u
 
 /// Reads the lines of the front matter.
 pub(super) fn read(yaml: std::ops::Range<usize>, findings: &mut Findings) -> Option<FrontMatter> {
-    let text = as_yaml(&findings.lines()[yaml]);
+    let lines = normalize::front_matter(&findings.lines()[yaml]);
+    let text = as_yaml(&lines.iter().map(String::as_str).collect::<Vec<_>>());
     read_settings(&text, findings).unwrap_or_else(|mistake| {
         findings.add(line_of(mistake.line), mistake.error);
         None
@@ -191,11 +202,13 @@ fn read_settings(text: &str, findings: &mut Findings) -> Result<Option<FrontMatt
     let title = settings.needed("title", Settings::text)?.value;
     let about = settings.needed("about", Settings::text)?.value;
     let misconception = settings.needed("misconception", Settings::text)?.value;
+    let lang = settings.text("lang")?.map(|tag| check_lang(tag, findings));
     let needs = settings.text("needs")?.map(|needs| names(&needs.value)).unwrap_or_default();
     let broken_rule = settings.text("broken-rule")?.and_then(|name| check_rule(&name, findings));
     let variants = settings.text("variants")?.map(|rows| read_variants(&rows, findings));
     let staging = staging::read(&mut settings, findings)?;
-    let cluster = read_nodes(&mut settings, findings)?;
+    let mut cluster = read_nodes(&mut settings, findings)?;
+    let config = config::read(settings.text("config")?, cluster.as_mut(), findings);
     if format.value != 1 {
         let message = format!("this program reads format 1, not {}", format.value);
         wrong(&format, &message, "write: format: 1", findings);
@@ -215,6 +228,7 @@ fn read_settings(text: &str, findings: &mut Findings) -> Result<Option<FrontMatt
         title,
         about,
         minutes,
+        lang,
         misconception,
         needs,
         variants: variants.unwrap_or_default(),
@@ -222,7 +236,21 @@ fn read_settings(text: &str, findings: &mut Findings) -> Result<Option<FrontMatt
         broken_rule,
         cluster,
         staging,
+        config,
     }))
+}
+
+fn check_lang(tag: Placed<String>, findings: &mut Findings) -> String {
+    let mut parts = tag.value.split('-');
+    let is_language =
+        |it: &str| (2..=3).contains(&it.len()) && it.bytes().all(|b| b.is_ascii_alphabetic());
+    let is_subtag =
+        |it: &str| (1..=8).contains(&it.len()) && it.bytes().all(|b| b.is_ascii_alphanumeric());
+    if !(parts.next().is_some_and(is_language) && parts.all(is_subtag)) {
+        let message = format!("`{}` is not the code of a language", tag.value);
+        wrong(&tag, &message, "write a code such as de, zh or pt-BR", findings);
+    }
+    tag.value
 }
 
 /// The rule of this name.
@@ -285,9 +313,10 @@ fn read_sentinels(
     }))
 }
 
-/// Names with commas between them.
+/// Names with commas between them. Full-width commas count in a list without an ASCII comma.
 pub(super) fn names(text: &str) -> Vec<String> {
-    text.split(',').map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect()
+    let commas: &[char] = if text.contains(',') { &[','] } else { &['，', '、'] };
+    text.split(commas).map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect()
 }
 
 /// Rows of names, each as long as the first.

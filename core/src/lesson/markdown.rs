@@ -7,7 +7,7 @@
 
 use std::iter::Peekable;
 
-use pulldown_cmark::{CodeBlockKind, CowStr, Event, Options, Parser, Tag};
+use pulldown_cmark::{CodeBlockKind, CowStr, Event, Options, Tag};
 use serde::{Deserialize, Serialize};
 
 /// Markdown, as written and as read.
@@ -65,7 +65,7 @@ pub(super) fn extensions() -> Options {
 impl Markdown {
     /// Reads any text; there is no wrong Markdown.
     pub fn parse(source: &str) -> Markdown {
-        let mut events = Parser::new_ext(source, extensions()).peekable();
+        let mut events = super::spacing::events(source).into_iter().peekable();
         Markdown { source: source.to_owned(), nodes: read_nodes(&mut events, 0) }
     }
 
@@ -77,7 +77,7 @@ impl Markdown {
     }
 }
 
-type Events<'a> = Peekable<Parser<'a>>;
+type Events<'a> = Peekable<std::vec::IntoIter<Event<'a>>>;
 
 /// Reads blocks up to the end of the block that holds them.
 fn read_nodes(events: &mut Events, depth: usize) -> Vec<Node> {

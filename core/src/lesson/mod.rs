@@ -13,6 +13,7 @@
 mod answer;
 mod beside;
 mod blocks;
+mod config;
 mod diagnostic;
 mod expected;
 mod finding;
@@ -22,10 +23,12 @@ mod lab;
 mod look;
 mod markdown;
 mod names;
+mod normalize;
 mod predict;
 mod quiz;
 mod runner;
 mod settings;
+mod spacing;
 mod staging;
 mod update;
 mod variant;
@@ -41,6 +44,7 @@ pub use beside::{kind_of_picture, with_links, with_pictures};
 pub use blocks::Where;
 pub use diagnostic::{Colour, Diagnostic, render_all};
 pub use expected::{ExpectedLine, Ids, Order, Pattern, Piece, escape, matches};
+pub(crate) use finding::error_of;
 pub use finding::{Finding, Flaw, Mismatch};
 pub use front::{FrontMatter, Stage};
 pub use goal::{Budget, Goal, Tool, Unit, Use, Wanted, What};
@@ -109,7 +113,7 @@ impl Lesson {
         if source.len() > Lesson::SIZE_MAX {
             let help = "a lesson is at most 1 MB long: split it, or make its pictures smaller";
             let error = TextError::new(1, 0, "this file is too long for a lesson", help);
-            return Err(vec![diagnostic::diagnostic(file, &[], 1, error)]);
+            return Err(vec![diagnostic::diagnostic(file, "", 1, error)]);
         }
         let source = source.strip_prefix('\u{feff}').unwrap_or(source);
         let mut findings = diagnostic::Findings::new(file, source);
@@ -127,8 +131,10 @@ impl Lesson {
     pub fn without_blocks(title: &str, text: &str, stage: Stage) -> Lesson {
         let front = FrontMatter {
             title: title.to_owned(),
+            config: String::new(),
             about: text.to_owned(),
             minutes: 1,
+            lang: None,
             misconception: String::new(),
             needs: Vec::new(),
             variants: Vec::new(),
@@ -154,7 +160,8 @@ impl Lesson {
     /// The same text with the rules of another server.
     pub fn source_for(&self, version: Version) -> String {
         let is_server = |line: &&str| {
-            let key = line.split(':').next().unwrap_or_default().trim_matches([' ', '"', '\'']);
+            let key =
+                line.split([':', '：']).next().unwrap_or_default().trim_matches([' ', '"', '\'']);
             ["redis", "valkey"].contains(&key)
         };
         // The front matter comes first, and has such a line.
@@ -164,7 +171,8 @@ impl Lesson {
 
     /// A mistake of this lesson that its run has shown, in a line numbered from 1.
     pub fn diagnostic(&self, line: usize, error: TextError) -> Diagnostic {
-        diagnostic::diagnostic(&self.file, &diagnostic::lines_of(&self.source), line, error)
+        let text = self.source.lines().nth(line.wrapping_sub(1)).unwrap_or("");
+        diagnostic::diagnostic(&self.file, text, line, error)
     }
 }
 

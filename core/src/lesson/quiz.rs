@@ -14,6 +14,7 @@ use super::diagnostic::Findings;
 use super::markdown::Markdown;
 use super::names::Names;
 use super::predict::option_mark;
+use super::spacing::push_line;
 
 /// A question with marked answers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -93,8 +94,7 @@ fn go_on(option: &mut Written, number: usize, text: &str, findings: &mut Finding
         return;
     }
     if text.starts_with("  ") {
-        option.text.push(' ');
-        option.text.push_str(text.trim());
+        push_line(&mut option.text, text.trim());
         return;
     }
     let help = "write `( ) ANSWER`, or `---` before the explanation";
@@ -115,12 +115,17 @@ fn is_marked(written: &Written) -> bool {
     matches!(written.mark, "(x)" | "(X)" | "[x]" | "[X]")
 }
 
-/// The text before and after the first ` | ` that stands in no code.
+/// The text before and after the first ` | ` or `｜` outside code.
 fn split_feedback(text: &str) -> (&str, Option<&str>) {
-    for (index, _) in text.match_indices(" | ") {
-        let is_in_code = text[..index].matches('`').count() % 2 == 1;
-        if !is_in_code {
-            return (text[..index].trim(), Some(text[index + 3..].trim()));
+    let mut is_in_code = false;
+    for (index, sign) in text.match_indices(['`', '|', '｜']) {
+        let (before, after) = (&text[..index], &text[index + sign.len()..]);
+        let is_apart =
+            before.ends_with(char::is_whitespace) && after.starts_with(char::is_whitespace);
+        if sign == "`" {
+            is_in_code = !is_in_code;
+        } else if !is_in_code && (is_apart || sign == "｜") {
+            return (before.trim(), Some(after.trim()));
         }
     }
     (text, None)

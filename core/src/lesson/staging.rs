@@ -55,7 +55,7 @@ fn read_layers(written: &Placed<String>, findings: &mut Findings) -> Layers {
 fn read_names(written: &Placed<String>, findings: &mut Findings) -> Vec<(String, String)> {
     let mut pairs = Vec::new();
     for entry in names(&written.value) {
-        match entry.split_once('=').map(|(actor, name)| (actor.trim(), name.trim())) {
+        match entry.split_once(['=', '＝']).map(|(actor, name)| (actor.trim(), name.trim())) {
             Some((_, name)) if name.chars().count() > NAME_MAX => {
                 let help = format!("use at most {NAME_MAX} characters");
                 wrong(written, &format!("the name `{name}` is too long"), &help, findings);

@@ -4,11 +4,13 @@
 //! what was printed, escaped where that would read as a prompt or a wildcard. A changed error code
 //! is more than a changed text, so it is refused unless it is accepted in so many words.
 
+use std::borrow::Cow;
+
 use crate::words::TextError;
 
 use super::Lesson;
 use super::answer::error_code;
-use super::diagnostic::Diagnostic;
+use super::diagnostic::{Diagnostic, diagnostic};
 use super::expected::{ExpectedLine, Ids, Order, Pattern, escape, matches};
 use super::finding::{Finding, Mismatch};
 
@@ -39,36 +41,39 @@ pub fn update(
         let help = "close each block with a line of its own, then update again";
         return Err(vec![lesson.diagnostic(line, TextError::new(1, 3, message, help))]);
     }
+    let lines: Vec<&str> = lesson.source.split('\n').collect();
     let refused: Vec<Diagnostic> = mismatches()
         .filter(|_| codes == ErrorCodes::Keep)
-        .filter_map(|mismatch| changed_code(lesson, mismatch))
+        .filter_map(|mismatch| changed_code(&lesson.file, &lines, mismatch))
         .collect();
     if !refused.is_empty() {
         return Err(refused);
     }
-    let mut lines: Vec<String> = lesson.source.split('\n').map(str::to_owned).collect();
-    let mut last_first: Vec<&Mismatch> = mismatches().collect();
-    last_first.sort_by_key(|mismatch| std::cmp::Reverse(mismatch.line));
-    last_first.dedup_by_key(|mismatch| mismatch.line);
-    for mismatch in last_first {
-        rewrite(&mut lines, mismatch);
-    }
-    Ok(lines.join("\n"))
+    let mut in_order: Vec<&Mismatch> = mismatches().collect();
+    in_order.sort_by_key(|mismatch| mismatch.line);
+    in_order.dedup_by_key(|mismatch| mismatch.line);
+    Ok(rewritten(&lines, &in_order))
 }
 
-/// Replaces the expected lines below a step, with the line ends that the step's line has.
-fn rewrite(lines: &mut Vec<String>, mismatch: &Mismatch) {
-    let is_unordered = usize::from(mismatch.order == Order::Unordered);
-    let first = mismatch.line + is_unordered;
-    let last = mismatch.expected.last().map_or(first, |line| line.line);
-    let end = if lines[mismatch.line - 1].ends_with('\r') { "\r" } else { "" };
-    let new = merge(&mismatch.expected, &mismatch.got, mismatch.order);
-    lines.splice(first..last, new.into_iter().map(|line| line + end));
+/// Replaces the expected lines below each step, with the line ends that the step's line has.
+fn rewritten(lines: &[&str], mismatches: &[&Mismatch]) -> String {
+    let mut new: Vec<Cow<str>> = Vec::new();
+    let mut copied = 0;
+    for mismatch in mismatches {
+        let first = mismatch.line + usize::from(mismatch.order == Order::Unordered);
+        new.extend(lines[copied..first].iter().copied().map(Cow::Borrowed));
+        copied = mismatch.expected.last().map_or(first, |line| line.line);
+        let end = if lines[mismatch.line - 1].ends_with('\r') { "\r" } else { "" };
+        let merged = merge(&mismatch.expected, &mismatch.got, mismatch.order);
+        new.extend(merged.into_iter().map(|line| Cow::Owned(line + end)));
+    }
+    new.extend(lines[copied..].iter().copied().map(Cow::Borrowed));
+    new.join("\n")
 }
 
 /// An error code that the output adds or takes away. Where nothing is written yet, there is no code
 /// that could change.
-fn changed_code(lesson: &Lesson, mismatch: &Mismatch) -> Option<Diagnostic> {
+fn changed_code(file: &str, lines: &[&str], mismatch: &Mismatch) -> Option<Diagnostic> {
     if mismatch.expected.is_empty() {
         return None;
     }
@@ -87,7 +92,8 @@ fn changed_code(lesson: &Lesson, mismatch: &Mismatch) -> Option<Diagnostic> {
     let message = format!("this was {}, and is now {}", named(&expected), named(&got));
     let help = "if the new answer is right, update again with --accept";
     let length = text.chars().count();
-    Some(lesson.diagnostic(line, TextError::new(1, length, message, help)))
+    let written = lines.get(line - 1).map_or("", |written| written.trim_end_matches('\r'));
+    Some(diagnostic(file, written, line, TextError::new(1, length, message, help)))
 }
 
 /// How well the first lines of both sides can be brought together.

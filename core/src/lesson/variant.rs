@@ -13,7 +13,7 @@ use super::{Block, Lesson};
 use crate::words::Digest;
 
 /// The key of the front matter that has the rows.
-const KEY: &str = "variants:";
+const KEY: &str = "variants";
 
 impl Lesson {
     /// How many rows of words there are; 1 if nothing is said about variants.
@@ -59,7 +59,8 @@ impl Lesson {
 /// The lines of the rows in the front matter, from 0.
 fn settings(source: &str) -> Range<usize> {
     let mut lines = source.split('\n').enumerate();
-    let Some((first, _)) = lines.find(|(_, line)| line.starts_with(KEY)) else { return 0..0 };
+    let is_key = |line: &str| line.strip_prefix(KEY).is_some_and(|it| it.starts_with([':', '：']));
+    let Some((first, _)) = lines.find(|(_, line)| is_key(line)) else { return 0..0 };
     let is_after = |(_, line): &(usize, &str)| !line.starts_with([' ', '\t']);
     first..lines.find(is_after).map_or(first + 1, |(number, _)| number)
 }

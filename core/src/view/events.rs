@@ -19,7 +19,7 @@ pub fn sentence_of(event: &Event, names: &Names) -> Sentence {
         None => "somebody".to_owned(),
     };
     match &event.kind {
-        EventKind::Step(step) => Sentence::new("step").with("text", step.recorded()),
+        EventKind::Step(step) => Sentence::new("step").with("text", step.to_string()),
         EventKind::Refused(hint) => Sentence::new("refused").with("hint", hint),
         EventKind::Hazard(hazard) => of_hazard(hazard, names),
         EventKind::Life(life) => say(match life {

@@ -12,7 +12,7 @@ use std::fmt::Write;
 
 use bytes::Bytes;
 
-use super::TextError;
+use super::{TextError, Typed};
 
 /// One argument, and where it stands in the line.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -66,10 +66,11 @@ pub fn split_bytes(line: &[u8]) -> Result<Vec<Bytes>, QuoteError> {
 /// The arguments of a line, each with its place.
 pub fn split_words(line: &str) -> Result<Vec<Word>, QuoteError> {
     let words = read_words(line.as_bytes()).map_err(|fault| fault.in_text(line))?;
-    let word = |(bytes, start, end): (Vec<u8>, usize, usize)| Word {
-        bytes: bytes.into(),
-        column: line[..start].chars().count() + 1,
-        length: line[start..end].chars().count(),
+    let (mut counted, mut column) = (0, 1);
+    let word = |(bytes, start, end): (Vec<u8>, usize, usize)| {
+        column += line[counted..start].chars().count();
+        counted = start;
+        Word { bytes: bytes.into(), column, length: line[start..end].chars().count() }
     };
     Ok(words.into_iter().map(word).collect())
 }
@@ -160,8 +161,50 @@ fn is_space(byte: &u8) -> bool {
     matches!(byte, b' ' | b'\t'..=b'\r')
 }
 
-/// An argument as text: bare if that is safe, else in double quotes, as `redis-cli` prints values.
+/// An argument as a person would type it: bare if that is safe, else in double quotes. Visible
+/// UTF-8 text is kept; invisible characters and binary data are escaped.
 pub fn quote_arg(bytes: &[u8]) -> String {
+    // A preview may be cut in the middle of its last character.
+    let is_binary = str::from_utf8(bytes).is_err_and(|error| error.error_len().is_some());
+    let chunk = bytes.utf8_chunks().next().filter(|it| !is_binary && !it.valid().is_ascii());
+    let Some((text, cut)) = chunk.map(|it| (it.valid(), it.invalid())) else {
+        return escape_arg(bytes);
+    };
+    let is_bare = |c: char| is_visible(c) && c != '"' && c != '\'';
+    if cut.is_empty() && text.chars().all(is_bare) && Typed::Output.line(text) == text {
+        return text.to_owned();
+    }
+    let mut quoted = String::from('"');
+    for character in text.chars() {
+        match is_visible(character) && !character.is_ascii() {
+            true => quoted.push(character),
+            false => push_escaped(&mut quoted, character.encode_utf8(&mut [0; 4]).as_bytes()),
+        }
+    }
+    push_escaped(&mut quoted, cut);
+    quoted + "\""
+}
+
+/// False for spaces, controls, and characters that have no width or reorder text. The joiners
+/// U+200C and U+200D are part of emoji and of Persian words.
+fn is_visible(character: char) -> bool {
+    let is_format = matches!(
+        character,
+        '\u{ad}'
+            | '\u{61c}'
+            | '\u{200b}'
+            | '\u{200e}'..='\u{200f}'
+            | '\u{202a}'..='\u{202e}'
+            | '\u{2060}'..='\u{206f}'
+            | '\u{feff}'
+            | '\u{fff0}'..='\u{ffff}'
+            | '\u{e0000}'..='\u{e007f}'
+    );
+    !is_format && !character.is_control() && !character.is_whitespace()
+}
+
+/// An argument in ASCII. Digests and saved runs contain this form, so it must not change.
+pub(crate) fn escape_arg(bytes: &[u8]) -> String {
     let is_safe = |&byte: &u8| byte.is_ascii_graphic() && byte != b'"' && byte != b'\'';
     if !bytes.is_empty() && bytes.iter().all(is_safe) {
         return bytes.iter().map(|&byte| char::from(byte)).collect();
@@ -174,6 +217,11 @@ pub fn quote_arg(bytes: &[u8]) -> String {
 /// Appends bytes in double quotes (Redis 7.0, `sds.c: sdscatrepr`).
 pub fn push_quoted(text: &mut String, bytes: &[u8]) {
     text.push('"');
+    push_escaped(text, bytes);
+    text.push('"');
+}
+
+fn push_escaped(text: &mut String, bytes: &[u8]) {
     for &byte in bytes {
         match byte {
             b'"' | b'\\' => text.extend(['\\', char::from(byte)]),
@@ -186,7 +234,6 @@ pub fn push_quoted(text: &mut String, bytes: &[u8]) {
             _ => write!(text, "\\x{byte:02x}").expect("a string takes any text"),
         }
     }
-    text.push('"');
 }
 
 #[cfg(test)]
@@ -223,6 +270,21 @@ mod tests {
         assert_eq!(split_args(&quote_arg(&all)).unwrap(), [Bytes::from(all)]);
         assert_eq!(quote_arg(b""), "\"\"");
         assert_eq!(quote_arg(b"user:1"), "user:1");
+    }
+
+    #[test]
+    fn visible_text_is_kept_and_the_rest_is_escaped() {
+        for (arg, shown) in [
+            ("用户：1".as_bytes(), "用户：1"),
+            ("张 \"三\"".as_bytes(), r#""张 \"三\"""#),
+            ("“é”".as_bytes(), "\"“é”\""),
+            ("é\u{202e}\u{1b}".as_bytes(), r#""é\xe2\x80\xae\x1b""#),
+            (b"\xc3\xa9\xff", r#""\xc3\xa9\xff""#),
+            (b"\xc3\xa9\xc3", r#""é\xc3""#),
+        ] {
+            assert_eq!(quote_arg(arg), shown);
+            assert_eq!(split_args(&Typed::Call.line(shown)).unwrap(), [arg]);
+        }
     }
 
     #[test]

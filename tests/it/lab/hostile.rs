@@ -231,6 +231,12 @@ fn a_link_that_would_play_for_ever_is_refused() {
     }
 }
 
+#[test]
+fn a_link_that_unpacks_to_too_much_says_so() {
+    let said = refused(&pack(&vec![b' '; 5 << 20]));
+    assert!(said.contains("unpacks to more than 4 MB"), "{said}");
+}
+
 /// A link whose lesson is a link whose lesson is a link.
 #[test]
 fn a_link_in_a_link_is_refused() {

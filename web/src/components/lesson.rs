@@ -93,7 +93,7 @@ pub fn LessonColumn(props: &Props) -> Html {
                 <div class="mistakes" role="alert">{ mistakes(texts) }</div>
             }
             { arrival(&props.arrival, place, has_progress(lesson, state), &asker) }
-            <div class="blocks">{ for blocks }</div>
+            <div class="blocks" lang={lesson.front.lang.clone()}>{ for blocks }</div>
             if is_away { { away(&asker) } }
             if state.ask == RunnerAsk::Done && !revealed.is_held {
                 { ending(

@@ -12,6 +12,7 @@ use crate::lesson::expected::ExpectedLine;
 use crate::lesson::markdown::Markdown;
 use crate::lesson::names::Names;
 use crate::lesson::predict::{Counter, read_counter};
+use crate::lesson::spacing::push_line;
 
 /// What has been read of a goal so far.
 #[derive(Default)]
@@ -97,8 +98,7 @@ fn go_on(draft: &mut Draft, row: Row) -> bool {
     match (draft.key, draft.hints.last_mut(), draft.wanted.last_mut()) {
         _ if indent < 2 => false,
         (Some("hint"), Some(hint), _) => {
-            hint.push(' ');
-            hint.push_str(text.trim());
+            push_line(hint, text.trim());
             true
         }
         (
@@ -150,12 +150,30 @@ fn read_budget(draft: &mut Draft, row: Row, text: &str, unit: Unit) -> Result<()
 const BUDGET_MAX: u32 = 99;
 
 fn read_wanted<'a>(draft: &mut Draft<'a>, row: Row<'a>, text: &'a str) -> Result<(), TextError> {
+    if let Some(error) = joined_conditions(text) {
+        return Err(error);
+    }
     let what = match text.split_once(" answers ") {
         Some((asked, answer)) => read_answer(row, asked, answer)?,
         None => read_state(text)?,
     };
     draft.wanted.push((row, Wanted { line: row.number, text: text.to_owned(), what }));
     Ok(())
+}
+
+/// The mistake in `A and B`. These words may also be in an answer, so one side must be a state.
+fn joined_conditions(text: &str) -> Option<TextError> {
+    const ALL: &str = "write one `when:` line for each; all of them must be true at one moment";
+    const ANY: &str = "keep one of them: a goal cannot have alternatives";
+    let joins = [(" and ", ALL), (" && ", ALL), (", ", ALL), (" or ", ANY), (" || ", ANY)];
+    let lower = text.to_ascii_lowercase();
+    joins.into_iter().find_map(|(join, help)| {
+        let at = lower.find(join)?;
+        read_state(&text[..at]).or_else(|_| read_state(&text[at + join.len()..])).ok()?;
+        let column = text[..at].chars().count() + 1 + usize::from(join.starts_with(' '));
+        let message = "a `when:` line has only one condition";
+        Some(TextError::new(column, join.trim().len(), message, help))
+    })
 }
 
 /// `CONDITION`, or `CONDITION for SPAN`.

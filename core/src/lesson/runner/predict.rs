@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::lesson::answer::{has_other_slot, is_answer, is_right_option, right_options};
 use crate::lesson::expected::trimmed;
-use crate::lesson::{Finding, Predict};
+use crate::lesson::{Finding, Predict, error_of};
 use crate::world::step::Line;
 
 use super::{CounterRun, Mode, Observation, Progress, RunnerAsk};
@@ -21,6 +21,9 @@ pub(super) struct Question {
     right: Option<usize>,
     counter: Option<CounterRun>,
     can_fork: bool,
+    /// The first step of the current counter-run that failed: its line, and the error.
+    #[serde(default)]
+    counter_error: Option<(usize, String)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,7 +51,15 @@ impl Question {
             Mode::Learn => Stage::Ask,
             Mode::Test => Stage::Mark,
         };
-        Question { stage, chosen: 0, got: Vec::new(), right: None, counter: None, can_fork: true }
+        Question {
+            stage,
+            chosen: 0,
+            got: Vec::new(),
+            right: None,
+            counter: None,
+            can_fork: true,
+            counter_error: None,
+        }
     }
 
     pub fn is_over(&self) -> bool {
@@ -110,7 +121,10 @@ impl Question {
                 self.can_fork = false;
                 self.after_judging(predict, progress.mode)
             }
-            (Stage::CounterStep { option, index }, Observation::Printed(_)) => {
+            (Stage::CounterStep { option, index }, Observation::Printed(got)) => {
+                let counter = &predict.options[option].counters[index];
+                let error = || Some((counter.line, error_of(&counter.step, got)?));
+                self.counter_error = self.counter_error.take().or_else(error);
                 match index + 1 < predict.options[option].counters.len() {
                     true => Stage::CounterStep { option, index: index + 1 },
                     false => Stage::CounterEnd(option),
@@ -168,8 +182,12 @@ impl Question {
         let choice = &predict.options[option];
         let got = trimmed(got).to_vec();
         let came_true = is_right_option(&predict.options, option, &got, &progress.ids);
+        let error = self.counter_error.take();
         if let (false, Some(last)) = (came_true, choice.counters.last()) {
-            progress.findings.push(Finding::Counter { line: last.line, got: got.clone() });
+            progress.findings.push(match error {
+                Some((line, error)) => Finding::CounterError { line, error },
+                None => Finding::Counter { line: last.line, got: got.clone() },
+            });
         }
         self.counter = Some(CounterRun { option, got, came_true });
     }

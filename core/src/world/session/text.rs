@@ -28,7 +28,7 @@ use std::fmt::Write;
 use super::super::Outside;
 use super::script::Entry;
 use super::{Branch, Session, head};
-use crate::words::{Time, quote_arg};
+use crate::words::{Time, escape_arg};
 
 pub(super) const TITLE: &str = "hashslot session 1";
 
@@ -126,7 +126,7 @@ impl Scribe {
 
 fn write_entry(entry: &Entry, origin: Time, out: &mut String) {
     let written = match entry {
-        Entry::Step(step) => writeln!(out, "{step}"),
+        Entry::Step(step) => writeln!(out, "{}", step.escaped()),
         Entry::Outside(at, what) => write_outside(*at, what, origin, out),
         Entry::Pass(time) => writeln!(out, "until {}", time.since(origin)),
         Entry::Break(time) => writeln!(out, "break {}", time.since(origin)),
@@ -142,7 +142,7 @@ fn write_outside(at: Time, what: &Outside, origin: Time, out: &mut String) -> st
             writeln!(out, "open {at} {} {to} {host}", conn.0)
         }
         Outside::Send { conn, bytes } => {
-            writeln!(out, "send {at} {} {}", conn.0, quote_arg(bytes))
+            writeln!(out, "send {at} {} {}", conn.0, escape_arg(bytes))
         }
         Outside::Close { conn } => writeln!(out, "close {at} {}", conn.0),
     }

@@ -6,7 +6,7 @@ use std::str::FromStr;
 use bytes::Bytes;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::words::{Span, TextError, push_quoted, quote_arg};
+use crate::words::{Span, TextError, escape_arg, push_quoted, quote_arg};
 
 use super::verbs::{CLIENT_KINDS, DRAWS, MESSAGE_KINDS, WAYS};
 use super::{
@@ -16,13 +16,28 @@ use super::{Setting, Step, Way, ids};
 
 impl fmt::Display for Step {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.write(f, quote_arg)
+    }
+}
+
+/// A step in ASCII, as saved runs contain it.
+struct Escaped<'a>(&'a Step);
+
+impl fmt::Display for Escaped<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.write(f, escape_arg)
+    }
+}
+
+impl Step {
+    fn write(&self, f: &mut fmt::Formatter<'_>, quote: fn(&[u8]) -> String) -> fmt::Result {
         match self {
             Step::Command { client, args, ids } => {
                 write!(f, "{client}>")?;
                 let arg = |(index, arg): (usize, &Bytes)| match ids.get(&index) {
                     Some(port) => ids::spelled(*port),
                     None if ids::looks_like_id(arg) => quoted(arg),
-                    None => quote_arg(arg),
+                    None => quote(arg),
                 };
                 args.iter().enumerate().map(arg).try_for_each(|arg| write!(f, " {arg}"))
             }
@@ -40,7 +55,7 @@ impl fmt::Display for Step {
             }
             Step::WorkloadOff => f.write_str("$ workload off"),
             Step::Config { node, name, value } => {
-                write!(f, "$ config {node} {} {}", name.as_str(), quote_arg(value))
+                write!(f, "$ config {node} {} {}", name.as_str(), quote(value))
             }
             Step::Run(span) => write!(f, "$ run {span}"),
             Step::RunUntil { condition, within: Step::WITHIN_DEFAULT } => {
@@ -66,20 +81,23 @@ impl fmt::Display for Step {
             Step::Undrop => f.write_str("$ drop none"),
         }
     }
-}
 
-impl Step {
-    /// The text that counts in the digest of a run: as printed, but without regard to `<id 7000>`,
+    /// The line of a saved run: every byte outside ASCII is escaped.
+    pub(crate) fn escaped(&self) -> impl fmt::Display {
+        Escaped(self)
+    }
+
+    /// The text that counts in the digest of a run: as saved, but without regard to `<id 7000>`,
     /// which the first release did not know.
     pub fn recorded(&self) -> String {
         match self {
             Step::Command { client, args, .. }
                 if args.iter().any(|arg| ids::looks_like_id(arg)) =>
             {
-                let args = args.iter().map(|arg| format!(" {}", quote_arg(arg)));
+                let args = args.iter().map(|arg| format!(" {}", escape_arg(arg)));
                 format!("{client}>{}", args.collect::<String>())
             }
-            _ => self.to_string(),
+            _ => self.escaped().to_string(),
         }
     }
 }

@@ -1,8 +1,9 @@
 //! Reading a line: its prompt says who acts.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use crate::words::{TextError, Typed, split_args};
+use crate::words::{TextError, Typed, narrowed, split_args};
 
 use super::ids::{self, ArgsWithIds};
 use super::{Ask, ClientName, Line, Name, Port, Step, is_name_byte, pasted, verbs};
@@ -23,12 +24,12 @@ impl Line {
     }
 
     fn parse_with(text: &str, split: Split) -> Result<Line, TextError> {
-        let text = Typed::visible(text);
+        let text = &*with_ascii_prompt(text);
         let call = pasted::redis_cli(text);
         let (client, rest) = speaker(text).map_err(|error| call.clone().unwrap_or(error))?;
         match (client, call) {
             (None, Some(error)) => Err(error),
-            (None, None) => read_rest(text, rest, Typed::Verb, verbs::parse),
+            (None, None) => read_rest(text, rest, Typed::Verb, parse_verb),
             (Some(client), _) => {
                 read_rest(text, rest, Typed::Call, |call| parse_command(client, call, split))
             }
@@ -42,7 +43,7 @@ impl Line {
         }
         match Line::call_of_redis_cli(text).or_else(|| pasted::colours(text)) {
             Some(error) => Err(error),
-            None => read_rest(text, 0, Typed::Verb, verbs::parse),
+            None => read_rest(text, 0, Typed::Verb, parse_verb),
         }
     }
 
@@ -58,7 +59,7 @@ impl Line {
 
     /// Whether a line of a transcript is a step: whether it opens with a prompt.
     pub fn has_prompt(text: &str) -> bool {
-        let text = Typed::visible(text);
+        let text = &*with_ascii_prompt(text);
         prompt_end(text).is_some() || pasted::prompt(text).is_some()
     }
 }
@@ -98,6 +99,21 @@ impl Ask {
             }
         }
     }
+}
+
+/// A line without invisible characters before its prompt, and with `7000＞` or `＄` in ASCII.
+fn with_ascii_prompt(text: &str) -> Cow<'_, str> {
+    let text = Typed::visible(text);
+    let (word, rest) = text.split_at(text.find(char::is_whitespace).unwrap_or(text.len()));
+    match (!word.is_ascii()).then(|| narrowed(word)) {
+        Some(prompt) if prompt_end(&prompt).is_some() => Cow::Owned(prompt + rest),
+        _ => Cow::Borrowed(text),
+    }
+}
+
+/// Full-width forms are read as ASCII only if the line is wrong with them: a value may have them.
+fn parse_verb(text: &str) -> Result<Line, TextError> {
+    verbs::parse(text).or_else(|_| verbs::parse(&narrowed(text)))
 }
 
 /// The client that speaks in a line, or the person, and the byte at which the rest begins.

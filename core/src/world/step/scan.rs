@@ -131,7 +131,13 @@ impl Scan {
 
     /// Nothing may be left.
     pub fn finish(&mut self) -> Result<(), TextError> {
-        if self.is_at_end() { Ok(()) } else { Err(self.wrong_next("the end of the line")) }
+        let Some(next) = self.peek() else { return Ok(()) };
+        let error = self.wrong_next("the end of the line");
+        if !["and", "or", "&&", "||"].contains(&next.to_ascii_lowercase().as_str()) {
+            return Err(error);
+        }
+        let message = format!("`{next}` cannot join two steps or two conditions");
+        Err(TextError { message, help: "write each on a line of its own".to_owned(), ..error })
     }
 
     /// The word read last is wrong.
