@@ -17,8 +17,9 @@ use super::snapshot::{FULL_COVERAGE, Snapshot, VALIDITY_FACTOR, unassigned_slots
 
 /// The longest wait that a step may have.
 const WAIT_MAX: Span = Span::from_secs(3_600);
-/// Long enough for every node to reconnect, which it tries every 100 ms.
-const RECONNECT: Span = Span::from_millis(300);
+/// Long enough for every node to reconnect, which it tries every 100 ms. It ends between two
+/// tries, because a link counts as connected during a try.
+const RECONNECT: Span = Span::from_millis(250);
 
 /// How a node becomes PFAIL without becoming FAIL.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -186,20 +187,26 @@ impl Script<'_> {
 
     fn mark_pfail(&mut self, suspects: &[usize], pfail: Pfail) {
         let myself = self.myself();
+        let mut to_kill = Vec::new();
         for &node in suspects {
-            match pfail {
-                Pfail::Stop => self.stop(node),
-                Pfail::Cut => self.verb(&format!("cut {myself} <->"), node),
+            match (pfail, self.layout.rows[node].is_connected) {
+                (Pfail::Stop, _) => self.stop(node),
+                (Pfail::Cut, true) => self.verb(&format!("cut {myself} <->"), node),
+                // A cut would also hide the end of the connection.
+                (Pfail::Cut, false) => {
+                    for kind in ["ping", "pong"] {
+                        self.steps.push(format!("$ drop {kind} {} -> {myself}", port(node)));
+                    }
+                    to_kill.push(node);
+                }
             }
         }
         for &node in suspects {
             self.wait_until(&format!("{myself} sees {} pfail", port(node)));
         }
-        for &node in suspects {
-            if pfail == Pfail::Cut && !self.layout.rows[node].is_connected {
-                self.verb("kill", node);
-                self.verb(&format!("heal {myself} <->"), node);
-            }
+        to_kill.iter().for_each(|&node| self.verb("kill", node));
+        if !to_kill.is_empty() {
+            self.steps.push("$ drop none".to_owned());
         }
     }
 

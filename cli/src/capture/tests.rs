@@ -201,6 +201,14 @@ fn each_flag_appears_in_the_table_of_the_lesson() {
 }
 
 #[test]
+fn a_dead_master_is_only_pfail_with_any_node_timeout() {
+    for timeout in ["1000", "2000", "5000", "15000"] {
+        let mock = Mock::new("ok", &["b master,fail? - disconnected 5461-10922"]);
+        mock.set("cluster-node-timeout", timeout).reproduce();
+    }
+}
+
+#[test]
 fn an_uneven_cluster_keeps_its_open_slot_and_its_replicas_can_take_over() {
     let myself = format!("a myself,master - connected 0-99 [93->-{}]", "b".repeat(40));
     let mock = Mock::new("ok", &[&myself, "b master - connected 100-10922"]);
