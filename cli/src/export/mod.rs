@@ -69,6 +69,10 @@ enum Kind {
         what: What,
         #[command(flatten)]
         image: Image,
+        /// The namespace of the resources; with --secure, clients in other namespaces need it
+        /// [default: the one that kubectl uses]
+        #[arg(long, value_name = "NAME", value_parser = namespace_name)]
+        namespace: Option<String>,
     },
     /// A shell script that starts redis-server on this machine
     Script {
@@ -81,7 +85,7 @@ enum Kind {
 
 #[derive(Debug, Args)]
 struct Image {
-    /// The image of the nodes [default: the official one of the server]
+    /// The image of the nodes [default: the nearest official one that still gets security fixes]
     #[arg(long, value_name = "IMAGE", value_parser = image_name)]
     image: Option<String>,
 }
@@ -91,7 +95,17 @@ fn image_name(text: &str) -> Result<String, String> {
     let is_part = |c: char| c.is_ascii_alphanumeric() || "._-/:@".contains(c);
     match !text.is_empty() && text.chars().all(is_part) {
         true => Ok(text.to_owned()),
-        false => Err("write the name of an image, such as redis:7.0".to_owned()),
+        false => Err("write the name of an image, such as redis:8.2".to_owned()),
+    }
+}
+
+/// A DNS label (RFC 1123), as Kubernetes requires.
+fn namespace_name(text: &str) -> Result<String, String> {
+    let is_part = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
+    let is_label = (1..=63).contains(&text.len()) && text.trim_matches('-') == text;
+    match is_label && text.chars().all(is_part) {
+        true => Ok(text.to_owned()),
+        false => Err("write up to 63 small letters, digits and hyphens, such as team-1".to_owned()),
     }
 }
 
@@ -149,9 +163,10 @@ pub fn run(args: &ExportArgs) -> Result<(), Failure> {
             };
             what.save(&compose::write(&plan, clients))
         }
-        Kind::Kubernetes { what, image } => {
-            let plan = what.plan(Stage::FIRST_PORT, image.image.as_deref(), kubernetes::names)?;
-            what.save(&kubernetes::write(&plan))
+        Kind::Kubernetes { what, image, namespace } => {
+            let names = |count| kubernetes::names_in(count, namespace.as_deref());
+            let plan = what.plan(Stage::FIRST_PORT, image.image.as_deref(), names)?;
+            what.save(&kubernetes::write_in(&plan, namespace.as_deref()))
         }
         Kind::Script { what, ports } => {
             let names = |count| compose::names(count, ports.first_port);
@@ -193,16 +208,17 @@ impl What {
         shape.version = self.profile.unwrap_or(shape.version);
         let count = shape.nodes.len();
         check_size(count)?;
-        let secrets = self.secure.then(|| self.make_secrets(&names(count))).transpose()?;
+        let secrets = self.secure.then(|| self.make_secrets(&names(count), shape.version));
+        let secrets = secrets.transpose()?;
         Ok(Plan::new(shape, first_port, image, secrets))
     }
 
     /// Makes what keeps others out, and writes it beside the file.
-    fn make_secrets(&self, names: &[String]) -> Result<Secrets, Failure> {
+    fn make_secrets(&self, names: &[String], version: Version) -> Result<Secrets, Failure> {
         let file = self.out.as_deref().unwrap_or(Path::new(""));
         let folder = file.with_file_name("secrets");
-        let made =
-            secrets::make(names).and_then(|made| secrets::save(&made, &folder).map(|()| made));
+        let made = secrets::make(names, version)
+            .and_then(|made| secrets::save(&made, &folder).map(|()| made));
         made.map_err(|error| {
             let shown = harmless(&folder.display().to_string());
             match error.kind() {

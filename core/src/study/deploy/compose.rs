@@ -3,7 +3,7 @@
 //! Nodes speak to each other by addresses, which are fixed here. Clients hear names, because not
 //! every system lets them reach the addresses of containers.
 
-use super::founding::Founding;
+use super::founding::{self, Founding};
 use super::indented;
 use super::plan::Plan;
 use super::secrets::{ADMIN, AUTHORITY, OF_NODES};
@@ -26,11 +26,16 @@ pub enum Clients {
 pub fn write(plan: &Plan, clients: Clients) -> String {
     let places = plan.ports().enumerate();
     let places = places.map(|(index, port)| format!("{}:{port}", address(index))).collect();
-    let founding = Founding { plan, places, address: str::to_owned, secrets: SECRETS };
+    let founding = Founding { plan, places, resolve: founding::IDENTITY, secrets: SECRETS };
     let first = plan.ports().next().unwrap_or_default();
     let reach = match clients {
         Clients::Host => plan.reach(&format!(" -c -p {first}"), "secrets"),
         Clients::Services => format!("other services of this file find it at node-{first}:{first}"),
+    };
+    // Compose attaches every service without a `networks` key to the network `default`.
+    let network = match clients {
+        Clients::Host => "nodes",
+        Clients::Services => "default",
     };
     let nodes = plan.ports().enumerate().map(|(index, port)| node(plan, clients, index, port));
     let volumes = plan.ports().map(|port| format!("  data-{port}:\n"));
@@ -38,6 +43,7 @@ pub fn write(plan: &Plan, clients: Clients) -> String {
         .fill(FILE, SECRETS)
         .replace("REACH", &reach)
         .replace("NODES\n", &nodes.collect::<String>())
+        .replace("NETWORK", network)
         .replace("VOLUMES\n", &volumes.collect::<String>())
         // Compose takes one dollar sign for a variable of its own.
         .replace("FORM\n", &indented(&founding.script().replace('$', "$$"), 8));

@@ -14,7 +14,7 @@ services:
 NODES
   form:
     image: IMAGE
-    networks: [nodes]
+    networks: [NETWORK]
 GIVEN
     command:
       - sh
@@ -23,8 +23,9 @@ GIVEN
 FORM
 
 networks:
-  nodes:
-    ipam: { config: [{ subnet: 172.30.77.0/24 }] }
+  NETWORK:
+    # Other containers get addresses from ip_range, so they never take the address of a node.
+    ipam: { config: [{ subnet: 172.30.77.0/24, ip_range: 172.30.77.224/27 }] }
 
 volumes:
 VOLUMES

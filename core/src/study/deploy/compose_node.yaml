@@ -5,4 +5,4 @@
       SETTINGS
       --cluster-announce-hostname NAME --cluster-preferred-endpoint-type hostname
     volumes: ["data-PORT:/data"]
-    networks: { nodes: { ipv4_address: ADDRESS } }
+    networks: { NETWORK: { ipv4_address: ADDRESS } }

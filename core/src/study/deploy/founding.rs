@@ -5,12 +5,15 @@ use crate::words::SlotRange;
 
 const SCRIPT: &str = include_str!("founding.sh");
 
+/// [`Founding::resolve`] for hosts that are IP addresses.
+pub const IDENTITY: &str = "echo \"$1\"";
+
 pub struct Founding<'a> {
     pub plan: &'a Plan,
     /// Where each node is, as `HOST:PORT`.
     pub places: Vec<String>,
-    /// What gives the address of a host in the shell: nodes meet by addresses, not by names.
-    pub address: fn(&str) -> String,
+    /// Shell code that prints the IP address of the host `$1`: CLUSTER MEET takes no names.
+    pub resolve: &'a str,
     /// The folder of the secrets.
     pub secrets: &'a str,
 }
@@ -32,7 +35,7 @@ impl Founding<'_> {
             .replace("REPLICAS", &replicas.to_string())
             .replace("COUNT", &self.places.len().to_string())
             .replace("NODES", &all)
-            .replace("FIRST", &self.places[0])
+            .replace("RESOLVE", self.resolve)
             .replace("ORDERS\n", &self.orders())
     }
 
@@ -55,8 +58,8 @@ impl Founding<'_> {
         }
         for place in &self.places[1..] {
             let (host, port) = place.rsplit_once(':').expect("a place has a port");
-            let address = (self.address)(host);
-            lines.push(format!("order {} cluster meet {address} {port}", self.places[0]));
+            let first = &self.places[0];
+            lines.push(format!("order {first} cluster meet \"$(resolve {host})\" {port}"));
         }
         lines.push("for node in $nodes; do await knows_all \"$node\"; done".to_owned());
         for (_, (node, place)) in nodes() {

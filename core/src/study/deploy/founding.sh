@@ -1,4 +1,4 @@
-# Forms the cluster, unless it has formed before. Each order is repeated until its node takes it.
+# Forms the cluster. If it has formed before, reconnects its nodes, whose addresses may have changed.
 set -eu
 LOGIN
 nodes="NODES"
@@ -29,13 +29,39 @@ answers() { [ "$(ask "$1" ping 2>/dev/null)" = PONG ]; }
 knows_all() { says "$1" known_nodes COUNT; }
 knows_replicas() { [ "$(ask "$1" cluster nodes | grep -c slave)" = REPLICAS ]; }
 is_well() { says "$1" state ok; }
+resolve() { RESOLVE; }
+address() { echo "$(resolve "${1%:*}"):${1##*:}"; }
+# The current addresses of the peers to which a node has no working link.
+missing() {
+    linked="$(ask "$1" cluster nodes | grep -vE 'myself|handshake|noaddr|fail[?, ]|disconnected' |
+        cut -d ' ' -f 2 | cut -d @ -f 1)"
+    echo "$addresses" | grep -vxF -e "$(address "$1")" -e "$linked"
+}
+meet_missing() { missing "$1" | sed 's/\(.*\):/cluster meet \1 /' | ask "$1" >/dev/null; }
+is_connected() {
+    if [ -n "$(missing "$1")" ]; then
+        meet_missing "$1"
+        return 1
+    fi
+    knows_all "$1"
+}
+all_know() {
+    for node in $nodes; do
+        [ "$(ask "$node" cluster nodes | grep -v handshake | grep -c connected)" = "$1" ] || return 1
+    done
+}
 
 for node in $nodes; do await answers "$node"; done
-if says FIRST known_nodes 1; then
+addresses="$(for node in $nodes; do address "$node"; done)"
+if all_know 1; then
 ORDERS
-elif ! knows_all FIRST; then
-    echo "The nodes have the data of a cluster of another size. Use that cluster, or delete its data." >&2
+elif all_know COUNT; then
+    for node in $nodes; do meet_missing "$node"; done
+else
+    echo "The nodes have the data of a cluster of another size, or a node has lost its data." >&2
+    echo "Compare 'cluster nodes' on all nodes. To begin again, delete the data of all nodes." >&2
     exit 1
 fi
+for node in $nodes; do await is_connected "$node"; done
 for node in $nodes; do await is_well "$node"; done
 echo "The cluster is ready."

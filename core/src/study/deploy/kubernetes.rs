@@ -1,7 +1,8 @@
 //! Resources for Kubernetes.
 //!
 //! A pod gets another address whenever it starts, and a cluster whose nodes all have moved does not
-//! find together. So each node has a Service of its own, whose address stays, and announces that.
+//! reconnect. So each node has a Service of its own, whose address stays, and announces that. A
+//! Service that is deleted and created again gets a new address: the Job then reconnects the nodes.
 
 use super::founding::Founding;
 use super::indented;
@@ -14,12 +15,21 @@ const PLACE: &str = include_str!("kubernetes_place.yaml");
 /// Where pods find the secrets.
 const SECRETS: &str = "/secrets";
 
+/// The namespace in the certificate, if the resources name none.
+const DEFAULT_NAMESPACE: &str = "default";
+
+/// Resources without a namespace.
 pub fn write(plan: &Plan) -> String {
+    write_in(plan, None)
+}
+
+/// Resources in a namespace, which must be a DNS label.
+pub fn write_in(plan: &Plan, namespace: Option<&str>) -> String {
     let count = plan.shape.nodes.len();
     let founding = Founding {
         plan,
         places: (0..count).map(|index| format!("hashslot-node-{index}:6379")).collect(),
-        address: |host| format!("\"$(getent hosts {host} | cut -d ' ' -f 1)\""),
+        resolve: "getent hosts \"$1\" | cut -d ' ' -f 1",
         secrets: SECRETS,
     };
     let places = (0..count).map(|index| PLACE.replace("INDEX", &index.to_string()));
@@ -27,11 +37,15 @@ pub fn write(plan: &Plan) -> String {
     let [announced, mounted, given] = match plan.secrets {
         None => [""; 3],
         Some(_) => [
-            "\\\n        --cluster-announce-hostname \"$own\" \
+            "\\\n        --cluster-announce-hostname \"$name\" \
              --cluster-preferred-endpoint-type hostname",
             "            - { name: secrets, mountPath: /secrets }\n",
             "        - { name: secrets, secret: { secretName: hashslot } }\n",
         ],
+    };
+    let hostname = match plan.secrets {
+        None => String::new(),
+        Some(_) => indented(&choose_hostname(namespace.unwrap_or(DEFAULT_NAMESPACE)), 4),
     };
     let reach = plan.reach(" -c", SECRETS);
     let reach = if plan.secrets.is_some() { format!("sh -c '{reach}'") } else { reach };
@@ -40,6 +54,7 @@ pub fn write(plan: &Plan) -> String {
         .replace("REACH", &reach)
         .replace("COUNT", &count.to_string())
         .replace("PLACES\n", &places.collect::<String>())
+        .replace("HOSTS\n", &hostname)
         .replace("MOUNTED\n", mounted)
         .replace("GIVEN\n", given)
         .replace(" ANNOUNCED", &format!(" {announced}"))
@@ -47,12 +62,39 @@ pub fn write(plan: &Plan) -> String {
         .replace("PORT", "6379")
         .replace("FORM\n", &indented(&founding.script(), 4));
     // Nothing is looked for in a key.
-    plan.name_image(&resources).replace("SECRET\n", &secret(plan))
+    let resources = plan.name_image(&resources).replace("SECRET\n", &secret(plan));
+    let Some(namespace) = namespace else { return resources };
+    resources
+        .replace("\nmetadata: { ", &format!("\nmetadata: {{ namespace: \"{namespace}\", "))
+        .replace("#   kubectl ", &format!("#   kubectl -n {namespace} "))
 }
 
-/// The names of the nodes for their clients.
+/// Shell code that sets `name` to the hostname to announce, which must be in the certificate.
+fn choose_hostname(namespace: &str) -> String {
+    format!(
+        r#"name="$own.{namespace}.svc"
+if [ "$POD_NAMESPACE" != "{namespace}" ]; then
+    name="$own"
+    echo "Only clients in this namespace find $name. Export with --namespace $POD_NAMESPACE." >&2
+fi
+"#
+    )
+}
+
+/// The names for the certificate of [`write`].
 pub fn names(count: usize) -> Vec<String> {
-    let own = (0..count).map(|index| format!("hashslot-node-{index}"));
+    names_in(count, None)
+}
+
+/// The names for the certificate of [`write_in`]: each Service, from inside and outside its
+/// namespace.
+pub fn names_in(count: usize, namespace: Option<&str>) -> Vec<String> {
+    let namespace = namespace.unwrap_or(DEFAULT_NAMESPACE);
+    let services = (0..count).map(|index| format!("hashslot-node-{index}"));
+    let own = services.chain(["hashslot".to_owned()]).flat_map(|service| {
+        let qualified = format!("{service}.{namespace}.svc");
+        [service, format!("{qualified}.cluster.local"), qualified]
+    });
     ["localhost", "127.0.0.1"].map(str::to_owned).into_iter().chain(own).collect()
 }
 

@@ -22,6 +22,7 @@ data:
   start.sh: |
     own="hashslot-node-${HOSTNAME##*-}"
     until address="$(getent hosts "$own")"; do sleep 0.2; done
+HOSTS
     exec SERVER LISTEN --dir /data \
         SETTINGS \
         --cluster-announce-ip "${address%% *}" ANNOUNCED
@@ -39,10 +40,20 @@ spec:
   template:
     metadata: { labels: { app: hashslot } }
     spec:
+      securityContext:
+        # The user of the official images.
+        runAsUser: 999
+        runAsGroup: 999
+        fsGroup: 999
+        runAsNonRoot: true
+        seccompProfile: { type: RuntimeDefault }
       containers:
         - name: node
           image: IMAGE
+          securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           command: [sh, /scripts/start.sh]
+          env:
+            - { name: POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
           ports:
             - { name: client, containerPort: 6379 }
             - { name: bus, containerPort: 16379 }
@@ -67,9 +78,17 @@ spec:
   template:
     spec:
       restartPolicy: OnFailure
+      securityContext:
+        # The user of the official images.
+        runAsUser: 999
+        runAsGroup: 999
+        fsGroup: 999
+        runAsNonRoot: true
+        seccompProfile: { type: RuntimeDefault }
       containers:
         - name: form
           image: IMAGE
+          securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           command: [sh, /scripts/form.sh]
           volumeMounts:
             - { name: scripts, mountPath: /scripts }

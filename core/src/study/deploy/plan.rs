@@ -16,13 +16,13 @@ pub struct Plan {
     first_port: u16,
 }
 
-/// The names of a server's programs, and an image that has both.
+/// The server binary, the client binary, and the nearest image that still gets security fixes.
 fn programs(version: Version) -> [&'static str; 3] {
     match version {
-        Version::Redis7 => ["redis-server", "redis-cli", "redis:7.0"],
-        Version::Redis8 => ["redis-server", "redis-cli", "redis:8.0"],
+        Version::Redis7 => ["redis-server", "redis-cli", "redis:7.2"],
+        Version::Redis8 => ["redis-server", "redis-cli", "redis:8.2"],
         Version::Valkey8 => ["valkey-server", "valkey-cli", "valkey/valkey:8.1"],
-        Version::Valkey9 => ["valkey-server", "valkey-cli", "valkey/valkey:9.0"],
+        Version::Valkey9 => ["valkey-server", "valkey-cli", "valkey/valkey:9.1"],
     }
 }
 
@@ -84,7 +84,6 @@ impl Plan {
     fn summary(&self) -> String {
         let masters = self.shape.nodes.iter().filter(|node| node.master.is_none()).count();
         let replicas = self.shape.nodes.len() - masters;
-        let server = self.shape.version.title();
-        format!("A cluster of {server}: {masters} masters and {replicas} replicas.")
+        format!("A cluster of {masters} masters and {replicas} replicas.")
     }
 }

@@ -1,6 +1,6 @@
 //! A shell script that starts the nodes as processes of this machine.
 
-use super::founding::Founding;
+use super::founding::{self, Founding};
 use super::indented;
 use super::plan::Plan;
 
@@ -16,7 +16,7 @@ export REDISCLI_AUTH
 pub fn write(plan: &Plan) -> String {
     let ports: Vec<String> = plan.ports().map(|port| port.to_string()).collect();
     let places = ports.iter().map(|port| format!("127.0.0.1:{port}")).collect();
-    let founding = Founding { plan, places, address: str::to_owned, secrets: SECRETS };
+    let founding = Founding { plan, places, resolve: founding::IDENTITY, secrets: SECRETS };
     let reach = plan.reach(&format!(" -c -p {}", ports[0]), "secrets");
     plan.fill(SCRIPT, SECRETS)
         .replace("REACH", &reach)
