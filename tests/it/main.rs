@@ -7,6 +7,7 @@ mod determinism;
 mod docs;
 mod english;
 mod exploration;
+mod exports;
 mod failover_timing;
 mod files;
 #[cfg(unix)]
@@ -27,6 +28,7 @@ mod serve;
 mod single_timings;
 mod step_grammar;
 mod tidy;
+mod trust;
 
 use proptest::test_runner::{Config, RngSeed};
 

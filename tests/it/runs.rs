@@ -50,6 +50,7 @@ fn events_are_written_for_other_programs() {
 
     // Each clock of a node is above its last one; and who hears of something knows who said it.
     let log = events("shiviz");
+    let log = log.strip_prefix("(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)\n\n").unwrap();
     let mut last: BTreeMap<&str, u64> = BTreeMap::new();
     let mut heard = 0;
     for entry in log.lines().collect::<Vec<_>>().chunks(2) {

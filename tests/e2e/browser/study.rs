@@ -82,6 +82,21 @@ async fn a_chosen_message_shows_what_can_have_caused_it() {
 }
 
 #[tokio::test]
+async fn a_saved_diagram_is_xml_whatever_a_reply_contains() {
+    let steps = "> EVAL \"return redis.error_reply('ERR <b>\\\\27[31m')\" 0\n...";
+    let Some((_browser, _server, page)) = opened(steps, "messages").await else { return };
+    page.wait_for_text("#diagram", "ERR <b>\u{1b}[31m").await;
+    let svg = saved(&page, "#study-messages .svg", "messages.svg").await;
+    let errors = format!(
+        "return new DOMParser().parseFromString({}, 'image/svg+xml')
+            .querySelectorAll('parsererror').length;",
+        json!(svg)
+    );
+    assert_eq!(page.evaluate(&errors).await, json!(0), "{svg}");
+    assert!(svg.contains(r"ERR &lt;b&gt;\x1b[31m"), "{svg}");
+}
+
+#[tokio::test]
 async fn of_a_hundred_thousand_events_only_those_in_view_are_drawn() {
     let Some((_browser, _server, page)) = opened(LONG_RUN, "messages").await else { return };
     page.click("[name=workload]").await;

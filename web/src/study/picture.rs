@@ -3,6 +3,7 @@
 //! A file has no style sheet. So each element of the copy gets what the browser computed for it.
 
 use gloo::utils::{document, window};
+use hashslot_core::study::export::escape_lines;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{
@@ -101,7 +102,8 @@ fn standalone(drawing: &Element) -> Result<String, JsValue> {
     let size = drawing.get_bounding_client_rect();
     copy.set_attribute("width", &size.width().round().to_string())?;
     copy.set_attribute("height", &size.height().round().to_string())?;
-    XmlSerializer::new()?.serialize_to_string(&copy)
+    // The serializer passes on control characters, which XML forbids.
+    Ok(escape_lines(&XmlSerializer::new()?.serialize_to_string(&copy)?))
 }
 
 /// The colour that is seen behind a drawing.

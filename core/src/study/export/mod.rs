@@ -1,5 +1,6 @@
 //! A run as a file for documents, for other programs, and for a class.
 
+mod escape;
 mod events;
 pub mod lesson;
 
@@ -13,6 +14,7 @@ use crate::lesson::Stage;
 use crate::words::Span;
 use crate::world::Session;
 
+pub use escape::escape_lines;
 pub use events::{Detail, Events, TooOld};
 
 /// A kind of file.

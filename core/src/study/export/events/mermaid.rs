@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::Events;
+use crate::study::export::escape::escape_controls;
 use crate::view::named;
 use crate::words::ActorId;
 use crate::world::event::{Event, EventKind, Life};
@@ -48,8 +49,8 @@ fn id(actor: ActorId) -> String {
 fn plain(text: &str) -> String {
     let letter = |c: char| match c {
         '#' | ';' | '<' | '>' | '&' | '%' => format!("#{};", u32::from(c)),
-        '\n' | '\r' => " ".to_owned(),
         _ => c.to_string(),
     };
-    text.chars().map(letter).collect()
+    // Two dollar signs begin a formula.
+    escape_controls(text).chars().map(letter).collect::<String>().replace("$$", "#36;#36;")
 }

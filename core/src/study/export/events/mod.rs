@@ -8,6 +8,7 @@ use std::ops::RangeInclusive;
 
 use serde::Serialize;
 
+use super::escape::escape_controls;
 use crate::node::Kind;
 use crate::view::{Names, is_news, sentence_of};
 use crate::words::{Span, Time};
@@ -89,8 +90,8 @@ impl<'a> Events<'a> {
     }
 
     fn line(&self, event: &Event) -> Line {
-        let who = self.names.actor(event.id.owner).to_owned();
-        let text = sentence_of(event, &self.names).english();
+        let who = escape_controls(self.names.actor(event.id.owner));
+        let text = escape_controls(&sentence_of(event, &self.names).english());
         Line { at_us: self.since_begin(event.at).micros(), who, text }
     }
 

@@ -11,12 +11,15 @@ use crate::world::event::EventKind;
 
 type Clock = BTreeMap<ActorId, u64>;
 
+/// ShiViz reads line 1 as the pattern of an entry, and line 2 as the delimiter between executions.
+const HEADER: &str = concat!(r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)", "\n\n");
+
 pub fn write(story: &Events<'_>) -> String {
     let wanted: BTreeSet<EventId> = story.events.iter().map(|event| event.id).collect();
     let mut clocks: BTreeMap<ActorId, Clock> = BTreeMap::new();
     // What others may learn from: a message that has left, and what was done to somebody.
     let mut told: BTreeMap<EventId, Clock> = BTreeMap::new();
-    let mut text = String::new();
+    let mut text = HEADER.to_owned();
     for event in story.session.trace().from(0) {
         let owner = event.id.owner;
         let known = event.cause.and_then(|cause| told.get(&cause).cloned()).unwrap_or_default();
@@ -43,5 +46,5 @@ fn entry(story: &Events<'_>, clock: &Clock, owner: ActorId, what: &str) -> Strin
     let counts: BTreeMap<String, u64> =
         clock.iter().map(|(&actor, &count)| (name(actor), count)).collect();
     let counts = serde_json::to_string(&counts).expect("a clock has only names and numbers");
-    format!("{} {counts}\n{}\n", name(owner), what.replace('\n', " "))
+    format!("{} {counts}\n{what}\n", name(owner))
 }

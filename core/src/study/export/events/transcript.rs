@@ -2,6 +2,7 @@
 
 use super::Events;
 use crate::lab::lines_of;
+use crate::study::export::escape_lines;
 use crate::words::quote_arg;
 use crate::world::EventKind;
 use crate::world::client::ClientNote;
@@ -34,5 +35,5 @@ pub fn write(story: &Events<'_>) -> String {
         let words: Vec<String> = args.iter().map(|arg| quote_arg(arg)).collect();
         lines.push(format!("{}> {}", node.as_deref().unwrap_or("not connected"), words.join(" ")));
     }
-    lines.into_iter().map(|line| line + "\n").collect()
+    lines.into_iter().map(|line| escape_lines(&(line + "\n"))).collect()
 }
