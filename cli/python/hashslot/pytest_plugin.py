@@ -13,7 +13,9 @@ import pytest
 
 from hashslot import Cluster
 
-HAS_FAILED = pytest.StashKey[bool]()
+# An attribute of a test item. pytest imports this module in every run, also pytest 6, which has no
+# `Item.stash`.
+HAS_FAILED = "_hashslot_has_failed"
 
 
 @pytest.fixture
@@ -29,7 +31,7 @@ def hashslot(
     """A cluster of six nodes in which time passes only when the test says so."""
     with Cluster(*hashslot_options) as cluster:
         yield cluster
-        if request.node.stash.get(HAS_FAILED, False):
+        if getattr(request.node, HAS_FAILED, False):
             run = tmp_path / "hashslot.session"
             cluster.save(run)
             print(f"The run of the cluster is in {run}: drop this file on the page of hashslot.")
@@ -40,4 +42,4 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     """Remembers that a test has failed, for the fixture."""
     report = (yield).get_result()
     if report.when == "call" and report.failed:
-        item.stash[HAS_FAILED] = True
+        setattr(item, HAS_FAILED, True)

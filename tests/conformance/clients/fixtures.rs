@@ -9,8 +9,9 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::Duration;
 
-use hashslot_tests::binary;
 use hashslot_tests::judges::program::{go, node, python};
+use hashslot_tests::report::skip;
+use hashslot_tests::{binary, root};
 
 /// The first example in a language, alone in a folder.
 fn example(language: &str, file: &str) -> PathBuf {
@@ -41,7 +42,10 @@ fn passes(command: &mut Command, expected: &str) {
 }
 
 fn pytest(folder: &PathBuf) -> Option<Command> {
-    let mut command = python()?;
+    Some(pytest_of(python()?, folder))
+}
+
+fn pytest_of(mut command: Command, folder: &PathBuf) -> Command {
     let package = concat!(env!("CARGO_MANIFEST_DIR"), "/../cli/python");
     command
         .args(["-m", "pytest", "-q", "-p", "hashslot.pytest_plugin", "-p", "no:cacheprovider"])
@@ -49,7 +53,7 @@ fn pytest(folder: &PathBuf) -> Option<Command> {
         .env("PYTHONPATH", package)
         .env("PYTHONDONTWRITEBYTECODE", "1")
         .env("HASHSLOT", binary());
-    Some(command)
+    command
 }
 
 #[test]
@@ -79,6 +83,23 @@ fn a_failed_test_in_python_keeps_its_run() {
     let file = run.unwrap().split(": drop").next().unwrap();
     let played = Command::new(binary()).args(["run", file]).output().unwrap();
     assert!(played.status.success(), "{}", String::from_utf8_lossy(&played.stderr));
+}
+
+#[test]
+fn the_plugin_works_in_pytest_6() {
+    let python = root().join(".tools/pytest-6/bin/python");
+    if !python.exists() {
+        return skip("pytest 6 is not in .tools: .ci/setup conformance");
+    }
+    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("pytest-6");
+    fs::create_dir_all(&folder).unwrap();
+    let tests = "def test_plain(): pass\ndef test_failing(hashslot): assert not hashslot.ports\n";
+    fs::write(folder.join("test_it.py"), tests).unwrap();
+    // Its assertion rewriting needs an older Python.
+    let output = pytest_of(Command::new(python), &folder).arg("--assert=plain").output().unwrap();
+    let said = String::from_utf8_lossy(&output.stdout);
+    assert!(said.contains("1 failed, 1 passed"), "{output:?}");
+    assert!(said.contains("The run of the cluster is in "), "{said}");
 }
 
 #[test]
