@@ -12,7 +12,7 @@ use crate::output;
 const EXAMPLES: &str = "\
 Examples:
   hashslot clean                                          on this machine
-  DOCKER_HOST=tcp://10.0.0.5:2375 hashslot clean          on another engine
+  DOCKER_HOST=tcp://docker.example:2375 hashslot clean    on another engine
 
 It does not touch runs that are still active, or anything that hashslot has not made.
 It prints what it removes, and what it leaves for a reason.

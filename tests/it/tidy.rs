@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 
 /// What may be found in a text, and where it may not.
@@ -180,6 +181,32 @@ fn banned_words_are_not_used() {
     });
 }
 
+/// An example that is pasted must not connect to a real machine in the reader's network.
+#[test]
+fn examples_have_no_private_addresses() {
+    /// Docker networks that a text describes or creates.
+    const NETWORKS: [(&str, &str); 5] = [
+        ("cli/src/live/docker/network.rs", "10.201."),
+        ("core/src/study/deploy/compose", "172.30.77."),
+        ("docs/lessons/en/04-", "172.18.0."),
+        ("docs/lessons/en/24-", "172.28.0."),
+        ("docs/your-cluster.md", "172.30.77."),
+    ];
+    nothing(|file| {
+        let is_allowed =
+            |word: &str| NETWORKS.iter().any(|(at, net)| file.is_in(at) && word.starts_with(net));
+        let is_private = |word: &&str| {
+            word.parse::<Ipv4Addr>().is_ok_and(|ip| ip.is_private() || ip.is_link_local())
+        };
+        let words = file.code().split(|c: char| !c.is_ascii_digit() && c != '.');
+        let found = words.map(|word| word.trim_matches('.')).filter(is_private);
+        found
+            .filter(|word| !file.is_test() && !is_allowed(word))
+            .map(|word| format!("{}: {word}: use a name under .example, or 127.0.0.1", file.path))
+            .collect()
+    });
+}
+
 #[test]
 fn nothing_is_unwrapped_outside_of_tests() {
     nothing(|file| {
@@ -339,4 +366,21 @@ fn a_node_only_puts_its_halves_together() {
     let fields = fields.lines().take_while(|line| *line != "}").filter(|line| line.contains(": "));
     let count = fields.count();
     assert!((1..=NODE_FIELDS_MAX).contains(&count), "a node has {count} fields");
+}
+
+#[test]
+fn the_program_prints_and_writes_files_in_one_way() {
+    const OWNERS: [&str; 4] = ["output.rs", "progress.rs", "terminal.rs", "file.rs"];
+    const CALLS: [&str; 5] = ["println!", "eprint!", "io::stderr()", "fs::write(", "File::create"];
+    nothing(|file| {
+        let Some(name) = file.path.strip_prefix("cli/src/").filter(|_| file.is_rust()) else {
+            return Vec::new();
+        };
+        // The files of real nodes are in folders of their own.
+        if OWNERS.contains(&name) || name.starts_with("live/") || file.is_test() {
+            return Vec::new();
+        }
+        let found = CALLS.iter().filter(|call| file.code().contains(**call));
+        found.map(|call| format!("{}: {call}: use `output` or `file`", file.path)).collect()
+    });
 }
