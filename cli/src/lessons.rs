@@ -119,6 +119,19 @@ pub fn with_output(text: &str) -> Result<String, Failure> {
     hashslot_core::study::export::lesson::played(text).map_err(Failure::new)
 }
 
+/// Names the directives of a lesson's `config` that have no effect.
+pub fn note_config(lesson: &hashslot_core::lesson::Lesson) {
+    if let Some(note) = lesson.front.config_note() {
+        errln!("note: {}: {note}", harmless(&lesson.file));
+    }
+}
+
+/// Real nodes start with settings of their own.
+pub fn refuse_config(lesson: &hashslot_core::lesson::Lesson) -> Result<(), Failure> {
+    let said = "`config` works only in the simulator: write these settings as `$ config` steps";
+    lesson.front.config.is_empty().then_some(()).ok_or_else(|| Failure::usage(said))
+}
+
 fn looks_like_path(path: &Path) -> bool {
     path.components().count() > 1 || path.extension().is_some()
 }

@@ -11,6 +11,7 @@ pub mod file;
 pub mod lessons;
 #[cfg(unix)]
 pub mod live;
+pub mod node_settings;
 pub mod output;
 pub mod overwritten;
 pub mod profile;
@@ -18,3 +19,4 @@ pub mod progress;
 pub mod serve;
 mod site;
 pub mod terminal;
+pub mod tls;

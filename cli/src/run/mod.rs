@@ -87,6 +87,7 @@ pub fn run(args: &RunArgs) -> Result<(), Failure> {
     }
     let mut lesson = Lesson::parse(name, &document.text).map_err(|mistakes| shown(&mistakes))?;
     lesson.front.version = args.profile.unwrap_or(lesson.front.version);
+    crate::lessons::note_config(&lesson);
     let screen = match args.json {
         true => Screen::Json,
         false => Screen::text(Terminal::stdout()),

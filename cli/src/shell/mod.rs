@@ -15,6 +15,7 @@ use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 
 use clap::{Parser, ValueHint};
+use hashslot::node_settings::NodeSettings;
 use hashslot_core::node::Version;
 use hashslot_core::words::{Document, Span};
 use hashslot_core::world::session::Session;
@@ -31,6 +32,7 @@ Examples:
   hashslot shell                              three masters, a replica each
   hashslot shell --masters 5 --replicas 0 --seed 42
   hashslot shell --profile valkey-9           with the rules of Valkey 9
+  hashslot shell --config redis.conf          with your own settings
   hashslot shell --load failover.txt          continue a saved run
   hashslot shell < steps.txt                  with lines from a file
 
@@ -49,6 +51,7 @@ Exit codes:
 
 /// As many nodes as one cluster may have.
 const NODES_MAX: u32 = 1000;
+const NODE_TIMEOUT: Span = Span::from_secs(5);
 
 #[derive(Debug, Parser)]
 #[command(after_help = EXAMPLES)]
@@ -61,9 +64,11 @@ pub struct ShellArgs {
     #[arg(long, value_name = "N", default_value_t = 1)]
     #[arg(value_parser = clap::value_parser!(u16).range(0..=10))]
     replicas: u16,
-    /// cluster-node-timeout of every node, as in 5s or 1500ms
-    #[arg(long, value_name = "SPAN", default_value = "5s")]
-    node_timeout: Span,
+    /// cluster-node-timeout of every node, as in 5s or 1500ms [default: 5s]
+    #[arg(long, value_name = "SPAN")]
+    node_timeout: Option<Span>,
+    #[command(flatten)]
+    node: NodeSettings,
     /// The seed for everything random; the same seed gives the same run
     #[arg(long, value_name = "N", default_value_t = 7)]
     seed: u64,
@@ -77,6 +82,7 @@ pub struct ShellArgs {
         value_name = "FILE",
         value_hint = ValueHint::FilePath,
         conflicts_with_all = ["masters", "replicas", "node_timeout", "seed", "profile"],
+        conflicts_with_all = ["config", "settings"],
     )]
     load: Option<PathBuf>,
 }
@@ -126,8 +132,9 @@ fn setup(args: &ShellArgs) -> Result<Setup, Failure> {
     let (masters, replicas, seed) = (args.masters, args.replicas, args.seed);
     let mut setup =
         Setup { masters, replicas, seed, ..Setup::default() }.with_version(args.profile);
-    let millis = args.node_timeout.millis().to_string();
-    setup.config.set("cluster-node-timeout", &millis).map_err(Failure::Usage)?;
+    setup.config.node_timeout_ms = NODE_TIMEOUT.millis();
+    let timeout = args.node_timeout.map(|it| ("cluster-node-timeout", it.millis().to_string()));
+    args.node.apply(&mut setup.config, timeout.as_slice())?;
     Ok(setup)
 }
 

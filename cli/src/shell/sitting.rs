@@ -2,6 +2,7 @@
 
 use hashslot_core::lab::perform;
 use hashslot_core::node;
+use hashslot_core::node::Config;
 use hashslot_core::words::{TextError, nearest};
 use hashslot_core::world::session::Session;
 use hashslot_core::world::step::{ClientName, Line, VERBS};
@@ -69,6 +70,7 @@ impl Sitting {
         }
         lines.extend(self.news_since(from));
         lines.extend(printed.iter().map(|line| harmless(line)));
+        lines.extend(Config::note_on_line(&line.to_string()).map(|note| format!("  note: {note}")));
         Reply::of(lines)
     }
 

@@ -83,6 +83,8 @@ impl Lab {
             Ok(found) => found,
             Err(diagnostics) => return Answer::Broken { diagnostics },
         };
+        let ignored = player.lesson().front.config_note();
+        let note = note.or(ignored.map(|it| format!("Some settings have {it}.")));
         let at = player.session().world().now();
         let mut desk = Desk::new(opened, player, at, None);
         desk.player.play_to_pause();

@@ -85,6 +85,7 @@ pub fn setup_of(front: &FrontMatter) -> Setup {
     if let Some(latency) = stage.latency {
         setup.delay.latency = latency;
     }
-    let setup = setup.with_version(front.version);
+    let mut setup = setup.with_version(front.version);
+    front.configure(&mut setup.config);
     Setup { profile: setup.profile.breaking(front.broken_rule), ..setup }
 }

@@ -39,7 +39,7 @@ pub use crate::port::notice::{Gave, Held, Identity, LoadedFrom, NotContinued, No
 pub use crate::port::stream::{Part, ReplId};
 pub use crate::port::{Caused, Effect, Effects, Input, Packet, Service};
 pub use crate::server::{
-    BrokenRule, Config, End, Endpoint, Found, Fsync, Gauges, LinkPhase, Profile, Switch,
+    BrokenRule, ConfError, Config, End, Endpoint, Found, Fsync, Gauges, LinkPhase, Profile, Switch,
     UnknownVersion, Version, process_id,
 };
 

@@ -79,7 +79,7 @@ pub use commands::{Asked, specs, wrong_subcommand};
 pub use config::broken_rule::BrokenRule;
 pub use config::profile::Profile;
 pub use config::version::{UnknownVersion, Version};
-pub use config::{Config, Endpoint, Switch};
+pub use config::{ConfError, Config, Endpoint, Switch};
 pub use info::Gauges;
 pub use info::info_text;
 pub use mode::{Mode, NO_CLUSTER, Reach};

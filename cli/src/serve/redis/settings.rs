@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
-use clap::{Args, ValueEnum, ValueHint};
+use clap::{ArgGroup, Args, ValueEnum, ValueHint};
 use hashslot_core::node::{Switch, Version};
 use hashslot_core::words::Span;
 use hashslot_core::world::paths::Delay;
@@ -19,6 +19,7 @@ use super::wire::acceptor;
 use crate::certificates::{Certificates, KEY, NODE};
 use crate::failure::Failure;
 use crate::file::first_line;
+use crate::node_settings::NodeSettings;
 use crate::{overwritten, profile};
 
 /// How long a packet takes between two processes of one machine.
@@ -31,6 +32,8 @@ const NODE_TIMEOUT: Span = Span::from_secs(5);
 
 /// The options that belong to `--redis`.
 #[derive(Clone, Debug, Args)]
+#[command(group = ArgGroup::new("of_nodes").args(["config", "settings"]).multiple(true)
+    .requires("redis"))]
 pub struct RedisArgs {
     /// Serve a simulated cluster to real clients, a port for each node
     #[arg(long)]
@@ -111,9 +114,8 @@ pub struct RedisArgs {
     /// Speak TLS with the certificates of this folder; they are made if there are none
     #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath, requires = "redis")]
     pub tls: Option<PathBuf>,
-    /// A setting of every node, as in CONFIG SET
-    #[arg(long = "set", value_name = "NAME=VALUE", requires = "redis", value_parser = pair)]
-    settings: Vec<(String, String)>,
+    #[command(flatten)]
+    node: NodeSettings,
     /// For tests: print one line of JSON when the cluster is ready, open no browser, and end when
     /// the program that started this one ends
     #[arg(long, requires = "redis")]
@@ -158,7 +160,7 @@ impl RedisArgs {
             (has_password, "--password", "requirepass"),
             (has_password, "--password", "masterauth"),
         ];
-        for (name, _) in &self.settings {
+        for (name, _) in &self.node.settings {
             let both = own.iter().find(|(is_said, _, setting)| *is_said && setting == name);
             if let Some((_, option, _)) = both {
                 return Err(Failure::usage(format!(
@@ -226,6 +228,7 @@ impl RedisArgs {
         let names = usual.into_iter().chain([bind.to_string()]).chain(self.announce.clone());
         let names: Vec<String> = names.collect();
         let shown = folder.display();
+        crate::tls::check_processor().map_err(|error| Failure::new(error.to_string()))?;
         Certificates::ensure(folder, &names).map_err(|error| {
             Failure::new(format!("no certificates can be written to {shown}: {error}"))
         })?;
@@ -264,21 +267,18 @@ impl RedisArgs {
         if self.servers.is_some() {
             setup.config.cluster_enabled = Switch::No;
         }
-        let mut set =
-            |name: &str, value: &str| setup.config.set(name, value).map_err(Failure::Usage);
-        let node_timeout = self.node_timeout.unwrap_or(NODE_TIMEOUT);
-        set("cluster-node-timeout", &node_timeout.millis().to_string())?;
+        setup.config.node_timeout_ms = NODE_TIMEOUT.millis();
+        let mut options = Vec::new();
+        options
+            .extend(self.node_timeout.map(|it| ("cluster-node-timeout", it.millis().to_string())));
         if let Some(secret) = secret {
-            set("requirepass", secret)?;
-            set("masterauth", secret)?;
+            options.extend(["requirepass", "masterauth"].map(|name| (name, secret.to_owned())));
         }
         if let (Some(host), None) = (&self.announce, self.announced_ip()) {
-            set("cluster-announce-hostname", host)?;
-            set("cluster-preferred-endpoint-type", "hostname")?;
+            options.push(("cluster-announce-hostname", host.clone()));
+            options.push(("cluster-preferred-endpoint-type", "hostname".to_owned()));
         }
-        for (name, value) in &self.settings {
-            set(name, value)?;
-        }
+        self.node.apply(&mut setup.config, &options)?;
         Ok(setup)
     }
 }
@@ -286,11 +286,6 @@ impl RedisArgs {
 /// Short enough to be typed again.
 fn any_seed() -> u64 {
     RandomState::new().build_hasher().finish() % 1_000_000
-}
-
-fn pair(text: &str) -> Result<(String, String), String> {
-    let (name, value) = text.split_once('=').ok_or("write a name, `=` and a value")?;
-    Ok((name.to_owned(), value.to_owned()))
 }
 
 /// A speed as people write it, in percent.

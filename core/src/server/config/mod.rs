@@ -13,12 +13,14 @@
 
 pub mod broken_rule;
 pub(super) mod call;
+mod conf_file;
 pub mod profile;
 mod rows;
 mod speech;
 mod value;
 pub mod version;
 
+pub use conf_file::ConfError;
 pub use value::Switch;
 pub(super) use value::parse_size;
 

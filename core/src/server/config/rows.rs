@@ -362,6 +362,17 @@ pub(super) static ROWS: &[Row] = &[
     hidden("watchdog-period", Kind::Number(0, INT_MAX), "0"),
 ];
 
+/// Settings without a field that are nevertheless read, by their name.
+pub(super) const READ_BY_NAME: &[&str] = &[
+    "acl-pubsub-default",
+    "acllog-max-len",
+    "busy-reply-threshold",
+    "lazyfree-lazy-user-del",
+    "lazyfree-lazy-user-flush",
+    "slowlog-log-slower-than",
+    "slowlog-max-len",
+];
+
 /// The channels of new users.
 const CHANNELS: &[&str] = &["allchannels", "resetchannels"];
 

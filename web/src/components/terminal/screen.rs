@@ -4,6 +4,7 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use hashslot_core::node::Config;
 use hashslot_core::world::step::Line;
 use yew::prelude::*;
 
@@ -180,6 +181,10 @@ impl Screen {
                 lines.for_each(|line| self.push(None, line.to_owned()));
                 if printed.iter().any(|line| line.starts_with("Could not connect")) {
                     self.push(None, NO_CONNECTION);
+                }
+                let typed = self.rows.iter().rfind(|row| row.prompt.is_some());
+                if let Some(note) = typed.and_then(|row| Config::note_on_line(&row.text)) {
+                    self.push(None, format!("(hint) {note}"));
                 }
             }
             Answer::Refused { hint } => self.refuse(Mistake { message: hint, place: None }),

@@ -1,0 +1,49 @@
+//! The options that configure simulated nodes: `--config FILE` and `--set NAME=VALUE`.
+
+use std::path::PathBuf;
+
+use clap::{Args, ValueHint};
+use hashslot_core::node::Config;
+
+use crate::failure::Failure;
+use crate::terminal::harmless;
+use crate::{errln, file};
+
+#[derive(Clone, Debug, Args)]
+pub struct NodeSettings {
+    /// A redis.conf for every node; other options override it
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    pub config: Option<PathBuf>,
+    /// A setting of every node, as in CONFIG SET
+    #[arg(long = "set", value_name = "NAME=VALUE", value_parser = pair)]
+    pub settings: Vec<(String, String)>,
+}
+
+impl NodeSettings {
+    /// Applies the file, then the settings that other `options` stand for, then `--set`. Names what
+    /// has no effect on standard error.
+    pub fn apply(&self, config: &mut Config, options: &[(&str, String)]) -> Result<(), Failure> {
+        let mut ignored = Vec::new();
+        if let Some(path) = &self.config {
+            ignored = config.load(&file::read_text(path)?).map_err(|error| {
+                Failure::usage(harmless(&format!("{}, {error}", path.display())))
+            })?;
+        }
+        let own = self.settings.iter().map(|(name, value)| (name.as_str(), value));
+        for (name, value) in options.iter().map(|(name, value)| (*name, value)).chain(own) {
+            config.set_at_start(name, value).map_err(|why| Failure::usage(harmless(&why)))?;
+            if Config::is_inert(name) && !ignored.iter().any(|known| known == name) {
+                ignored.push(name.to_owned());
+            }
+        }
+        if let Some(note) = Config::note_on(&ignored) {
+            errln!("note: {note}");
+        }
+        Ok(())
+    }
+}
+
+fn pair(text: &str) -> Result<(String, String), String> {
+    let (name, value) = text.split_once('=').ok_or("write a name, `=` and a value")?;
+    Ok((name.to_owned(), value.to_owned()))
+}

@@ -1,0 +1,43 @@
+//! The key `config` of the front matter: a redis.conf for every node.
+
+use super::diagnostic::Findings;
+use super::front::{FrontMatter, Stage};
+use super::settings::Placed;
+use crate::node::{Config, Switch};
+use crate::words::Span;
+
+/// Checks the text, and gives the stage its `cluster-node-timeout`.
+pub(super) fn read(
+    text: Option<Placed<String>>,
+    stage: Option<&mut Stage>,
+    findings: &mut Findings,
+) -> String {
+    let Some((text, stage)) = text.zip(stage) else { return String::new() };
+    let mut config = Config::default();
+    config.node_timeout_ms = stage.node_timeout.millis();
+    match config.load(&text.value) {
+        Ok(_) => stage.node_timeout = Span::from_millis(config.node_timeout_ms),
+        Err(error) => {
+            let key = findings.lines().iter().position(|line| line.starts_with("config"));
+            let line = key.unwrap_or_default() + 1 + error.line;
+            findings.add_line(line, "this line of `config` cannot be used", &error.message);
+        }
+    }
+    text.value
+}
+
+impl FrontMatter {
+    /// Applies [`FrontMatter::config`], and returns the directives without effect.
+    pub fn configure(&self, config: &mut Config) -> Vec<String> {
+        config.load(&self.config).unwrap_or_default()
+    }
+
+    /// The sentence that names the directives of `config` without effect.
+    pub fn config_note(&self) -> Option<String> {
+        let mut config = Config::default();
+        if self.cluster.is_standalone || self.cluster.sentinels > 0 {
+            config.cluster_enabled = Switch::No;
+        }
+        Config::note_on(&self.configure(&mut config))
+    }
+}
