@@ -3,7 +3,7 @@
 //! The authority's key is thrown away, so nobody can sign anything else with it. Whoever trusts the
 //! authority trusts these nodes only.
 
-use std::fs::{self};
+use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::Path;
 
@@ -36,6 +36,7 @@ pub struct Certificates {
 impl Certificates {
     /// For nodes with these names and addresses.
     pub fn make(names: &[String]) -> io::Result<Certificates> {
+        crate::tls::check_processor()?;
         let authority_key = Key::new()?;
         let mut authority = params(&[], "hashslot: an authority for one cluster")?;
         authority.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));

@@ -153,14 +153,19 @@ fn is_full(error: &io::Error) -> bool {
     matches!(error.kind(), StorageFull | QuotaExceeded | FileTooLarge)
 }
 
-/// Saves a run. A file that holds anything else is not replaced.
+/// Saves a run. A file that holds anything else is not replaced. A new file with a password in it
+/// is readable only by its owner.
 pub fn save_run(path: &Path, text: &str) -> Result<(), String> {
     let shown = path.display();
     if holds_other(path, RUN_LEAD) {
         return Err(format!("{shown} exists and is not a saved run: name another file"));
     }
-    replace(path, text.as_bytes())
-        .map_err(|error| format!("{shown} cannot be written: {error}; name another file"))
+    let has_password = text.contains("\nsetting requirepass ");
+    let written = match has_password && !path.exists() {
+        true => create(path, text.as_bytes(), true),
+        false => replace(path, text.as_bytes()),
+    };
+    written.map_err(|error| format!("{shown} cannot be written: {error}; name another file"))
 }
 
 /// Gives a run another name, so that a new one can begin in an empty file for the same readers; the
@@ -204,14 +209,22 @@ fn with_end(path: &Path, end: &str) -> PathBuf {
     PathBuf::from(name)
 }
 
+/// A text file in any encoding that [`Document`] reads.
+pub fn read_text(path: &Path) -> Result<String, Failure> {
+    let unreadable = |why: String| Failure::usage(format!("{} cannot be read: {why}", shown(path)));
+    let bytes = fs::read(path).map_err(|error| unreadable(error.to_string()))?;
+    if bytes.starts_with(b"PK\x03\x04") {
+        return Err(unreadable("it is a spreadsheet or an archive; save it as text or CSV".into()));
+    }
+    let document = Document::read(&bytes).map_err(|why| unreadable(why.to_string()))?;
+    Ok(document.text.into_owned())
+}
+
 /// The first line of a file: a password.
 pub fn first_line(path: &Path) -> Result<String, Failure> {
-    let shown = path.display();
-    let unreadable = |why: String| Failure::usage(format!("{shown} cannot be read: {why}"));
-    let bytes = fs::read(path).map_err(|error| unreadable(error.to_string()))?;
-    let document = Document::read(&bytes).map_err(|why| unreadable(why.to_string()))?;
-    let line = document.text.lines().next().filter(|line| !line.is_empty());
-    line.map(str::to_owned).ok_or_else(|| {
-        Failure::usage(format!("the first line of {shown} is empty: write the password there"))
+    let text = read_text(path)?;
+    text.lines().next().filter(|line| !line.is_empty()).map(str::to_owned).ok_or_else(|| {
+        let said = format!("the first line of {} is empty: write the password there", shown(path));
+        Failure::usage(said)
     })
 }

@@ -1,111 +1,135 @@
-//! A connection to a node: a plain one, or one with TLS.
-//!
-//! TLS is left to redis-cli, which whoever runs such a cluster has: each question is a run of it.
+//! How a command reaches a real server: its address or URL, credentials, TLS and time limit.
 
+use std::io::{self, ErrorKind};
 use std::path::PathBuf;
-use std::process::Command;
+use std::sync::Arc;
+use std::time::Duration;
 
 use clap::{Args, ValueHint};
-use hashslot::live::{Connection, Endpoint, Login, Trouble, connect, look_up};
+use hashslot::live::{Address, Connection, Endpoint, Login, Trouble, log_in, look_up};
+use hashslot::tls;
 use hashslot_core::data::Reply;
-use serde_json::Value;
+use tokio_rustls::rustls::ClientConfig;
 
-/// How to speak with nodes that want TLS.
+/// How long a connection, a handshake or a reply may take.
+const TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The options that name a real server.
 #[derive(Clone, Debug, Args)]
-pub struct Tls {
-    /// Use TLS; needs the program redis-cli, version 7.0 or newer
+pub struct RemoteArgs {
+    /// A node: HOST:PORT, or redis://USER:PASSWORD@HOST:PORT, or rediss://... for TLS
+    #[arg(value_name = "HOST:PORT", value_hint = ValueHint::Hostname)]
+    node: String,
+    /// The file whose first line is the password
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    password_file: Option<PathBuf>,
+    /// Use TLS
     #[arg(long)]
     tls: bool,
-    /// The certificate of the authority that has signed those of the nodes
-    #[arg(long, value_name = "FILE", requires = "tls", value_hint = ValueHint::FilePath)]
+    /// The certificate of the authority that has signed those of the nodes [default: the
+    /// authorities of this system]
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
     cacert: Option<PathBuf>,
     /// Your own certificate
-    #[arg(long, value_name = "FILE", requires = "tls", value_hint = ValueHint::FilePath)]
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
     cert: Option<PathBuf>,
-    /// The key of your own certificate
-    #[arg(long, value_name = "FILE", requires = "tls", value_hint = ValueHint::FilePath)]
+    /// The key of your own certificate [default: the file of --cert]
+    #[arg(long, value_name = "FILE", requires = "cert", value_hint = ValueHint::FilePath)]
     key: Option<PathBuf>,
+}
+
+/// What is needed to connect to the nodes of one cluster.
+pub struct Remote {
+    first: Address,
+    login: Option<Login>,
+    tls: Option<Arc<ClientConfig>>,
 }
 
 /// A connection to one node.
 pub struct Line {
     /// `HOST:PORT`
     pub address: String,
-    way: Way,
+    pub is_tls: bool,
+    connection: Connection,
 }
 
-enum Way {
-    Plain(Box<Connection>),
-    /// The arguments before the question, and the password.
-    Tls {
-        args: Vec<String>,
-        password: Option<String>,
-    },
+impl RemoteArgs {
+    pub fn resolve(&self) -> Result<Remote, Trouble> {
+        let first: Address = self.node.parse()?;
+        let login = Login::of(self.password_file.as_deref(), &first)?;
+        let is_tls = self.tls || first.is_tls;
+        if !is_tls && (self.cacert.is_some() || self.cert.is_some()) {
+            return Err(Trouble::new("certificates are for TLS: add --tls"));
+        }
+        let identity = self.cert.as_deref().map(|cert| (cert, self.key.as_deref().unwrap_or(cert)));
+        let tls = is_tls.then(|| tls::client(self.cacert.as_deref(), identity)).transpose();
+        Ok(Remote { first, login, tls: tls.map_err(|error| Trouble::new(error.to_string()))? })
+    }
+}
+
+impl Remote {
+    /// Connects to the node that the user named.
+    pub fn open(&self) -> Result<Line, Trouble> {
+        self.connect(&self.first.host, self.first.port, &self.first.host)
+    }
+
+    /// Connects to a node of CLUSTER NODES: by its announced hostname, or else by its IP address.
+    pub fn open_peer(&self, peer: &Endpoint) -> Result<Line, Trouble> {
+        let (named, first) = (!peer.hostname.is_empty(), &self.first.host);
+        let host = if peer.host.is_empty() { first } else { &peer.host };
+        // A certificate for a whole cluster has the name that the user wrote.
+        let name = if named { &peer.hostname } else { first };
+        let by_name = named.then(|| self.connect(name, peer.port, name).ok()).flatten();
+        by_name.map_or_else(|| self.connect(host, peer.port, name), Ok)
+    }
+
+    /// `name` is sent for SNI, and looked for in the certificate.
+    fn connect(&self, host: &str, port: u16, name: &str) -> Result<Line, Trouble> {
+        let address = format!("{host}:{port}");
+        let place = look_up(host, port).map_err(|error| {
+            Trouble::new(format!("{address} is not known here: {error}; check the name"))
+        })?;
+        let mut connection = Connection::open(place, TIMEOUT).map_err(|error| {
+            Trouble::new(format!(
+                "{address} cannot be reached: {error}; check that a node runs there, and that this \
+                 machine may connect to it"
+            ))
+        })?;
+        if let Some(config) = &self.tls {
+            connection.start_tls(config.clone(), name).map_err(|it| no_tls(&address, &it))?;
+        }
+        log_in(&mut connection, &address, self.login.as_ref())?;
+        Ok(Line { address, is_tls: self.tls.is_some(), connection })
+    }
+}
+
+fn no_tls(address: &str, error: &io::Error) -> Trouble {
+    let said = error.to_string();
+    Trouble::new(match error.kind() {
+        _ if said.contains("UnsupportedCertVersion") => format!(
+            "the certificate of {address} has version 1 of X.509, which hashslot cannot read: make \
+             one with an extension, such as subjectAltName"
+        ),
+        ErrorKind::InvalidData if said.contains("certificate") => format!(
+            "{address} cannot be trusted: {said}; name the authority of its certificate with \
+             --cacert"
+        ),
+        _ => {
+            format!("{address} does not answer with TLS: name its TLS port, or connect without TLS")
+        }
+    })
 }
 
 impl Line {
-    pub fn open(to: &Endpoint, login: Option<&Login>, tls: &Tls) -> Result<Line, Trouble> {
-        let address = format!("{}:{}", to.host, to.port);
-        if !tls.tls {
-            let place = look_up(&to.host, to.port).map_err(|error| {
-                Trouble::new(format!("{address} is not known here: {error}; write HOST:PORT"))
-            })?;
-            return Ok(Line { address, way: Way::Plain(Box::new(connect(place, login)?)) });
-        }
-        let mut args = vec!["-h".to_owned(), to.host.clone(), "-p".to_owned(), to.port.to_string()];
-        args.extend(["--json", "--no-auth-warning", "--tls"].map(str::to_owned));
-        for (name, file) in [("--cacert", &tls.cacert), ("--cert", &tls.cert), ("--key", &tls.key)]
-        {
-            if let Some(file) = file {
-                args.extend([name.to_owned(), file.display().to_string()]);
-            }
-        }
-        let words = login.map(Login::words).unwrap_or_default();
-        if let [_, user, _] = words[..] {
-            args.extend(["--user".to_owned(), user.to_owned()]);
-        }
-        let password = words.last().map(|&word| word.to_owned());
-        Ok(Line { address, way: Way::Tls { args, password } })
-    }
-
-    /// Asks; an error is one that says what to do.
+    /// Sends a command. An error reply is a reply; the error is a failed connection.
     pub fn say(&mut self, words: &[&str]) -> Result<Reply, Trouble> {
-        let address = &self.address;
-        match &mut self.way {
-            Way::Plain(connection) => connection.say(words).map_err(|error| {
-                Trouble::new(format!(
-                    "{address} does not answer: {error}; if it wants TLS, add --tls"
-                ))
-            }),
-            Way::Tls { args, password } => {
-                let mut command = Command::new("redis-cli");
-                if let Some(password) = password {
-                    command.env("REDISCLI_AUTH", password);
-                }
-                let output = command.args(args).args(words).output().map_err(|error| {
-                    Trouble::new(format!(
-                        "redis-cli cannot be started: {error}; --tls needs it (on Debian: \
-                         redis-tools)"
-                    ))
-                })?;
-                let (said, wrong) = (output.stdout, String::from_utf8_lossy(&output.stderr));
-                let said = String::from_utf8_lossy(&said);
-                if let Some(error) = said.trim().strip_prefix("error:") {
-                    return Ok(Reply::error(error.trim_matches('"').to_owned()));
-                }
-                match serde_json::from_str(said.trim()) {
-                    Ok(value) => Ok(read(value)),
-                    // A text with lines of its own, such as that of INFO, comes as it is.
-                    Err(_) if output.status.success() && !said.is_empty() => {
-                        Ok(Reply::bulk(said.into_owned()))
-                    }
-                    Err(_) => Err(Trouble::new(format!(
-                        "{address} cannot be asked with TLS: {}; check the port and --cacert",
-                        wrong.trim()
-                    ))),
-                }
-            }
-        }
+        let advice = match self.is_tls {
+            true => "if it wants your certificate, add --cert and --key",
+            false => "if it wants TLS, add --tls",
+        };
+        self.connection.say(words).map_err(|error| {
+            Trouble::new(format!("{} does not answer: {error}; {advice}", self.address))
+        })
     }
 
     /// Asks for a text.
@@ -137,25 +161,14 @@ impl Line {
     fn refused(&self, words: &[&str], reply: &Reply) -> Trouble {
         let (address, asked) = (&self.address, words.join(" "));
         match reply {
+            Reply::Error(error) if error.starts_with("ERR") => {
+                Trouble::new(format!("{address} does not answer {asked}: {error}"))
+            }
             Reply::Error(error) => Trouble::new(format!(
                 "{address} does not answer {asked}: {error}; log in as a user who may read the \
                  settings: set HASHSLOT_USER and HASHSLOT_PASSWORD"
             )),
             _ => Trouble::new(format!("{address} is not a Redis server: name a node of a cluster")),
         }
-    }
-}
-
-/// A reply as redis-cli writes it in JSON.
-fn read(value: Value) -> Reply {
-    match value {
-        Value::String(text) => Reply::bulk(text),
-        Value::Array(parts) => Reply::Array(parts.into_iter().map(read).collect()),
-        Value::Object(pairs) => Reply::Map(
-            pairs.into_iter().map(|(key, value)| (Reply::bulk(key), read(value))).collect(),
-        ),
-        Value::Number(number) => Reply::Integer(number.as_i64().unwrap_or(0)),
-        Value::Bool(is_true) => Reply::Boolean(is_true),
-        Value::Null => Reply::Null,
     }
 }

@@ -80,3 +80,17 @@ impl Terminal {
 pub fn harmless(text: &str) -> String {
     text.chars().map(|c| if c.is_control() && c != '\t' { '\u{fffd}' } else { c }).collect()
 }
+
+/// A URL or an address for a message: without its user and password.
+pub fn without_credentials(text: &str) -> String {
+    let (scheme, rest) = text.split_at(text.find("://").map_or(0, |at| at + 3));
+    let is_port = |it: &str| it.split('/').next().is_some_and(|it| it.parse::<u16>().is_ok());
+    match (rest.rsplit_once('@'), rest.rsplit_once(':')) {
+        (Some((_, place)), _) => format!("{scheme}{place}"),
+        // The host may be missing, and this a password.
+        (None, Some((first, last))) if !scheme.is_empty() && !is_port(last) => {
+            format!("{scheme}{first}:...")
+        }
+        _ => text.to_owned(),
+    }
+}

@@ -2,14 +2,15 @@
 
 use std::net::IpAddr;
 
-use super::node::{Node, User};
+use super::node::{Known, Node, User};
+use crate::release;
 
 /// Something that should be so.
 pub struct Item {
     pub title: &'static str,
     pub remedy: &'static str,
-    /// Why it is not so on a node, if it is not.
-    pub open: fn(&Node) -> Option<String>,
+    /// Why it is not so on a node, if it is not; an error if that cannot be told.
+    pub open: fn(&Node) -> Known<Option<String>>,
 }
 
 pub const ITEMS: &[Item] = &[
@@ -17,21 +18,25 @@ pub const ITEMS: &[Item] = &[
         title: "Clients need a password.",
         remedy: "CONFIG SET requirepass PASSWORD; or ACL SETUSER NAME >PASSWORD",
         open: |node| {
-            names(node.users.iter().filter(|user| !user.needs_password), "can log in without one")
+            let free = node.users.as_ref()?.iter().filter(|user| !user.needs_password);
+            Ok(names(free, "can log in without one"))
         },
     },
     Item {
         title: "Replicas have a password for their master.",
         remedy: "CONFIG SET masterauth PASSWORD, on all nodes; with users, masteruser too",
-        open: |node| is(node.setting("masterauth").is_empty(), "masterauth is empty"),
+        open: |node| is(node.setting("masterauth")?.is_empty(), "masterauth is empty"),
     },
     Item {
         title: "Connections of clients are encrypted.",
         remedy: "set tls-port, a certificate and a key, and then port 0",
         open: |node| match (node.setting("tls-port"), node.setting("port")) {
-            ("0" | "", _) => Some("tls-port is 0".to_owned()),
-            (_, "0" | "") => None,
-            (_, port) => Some(format!("port {port} takes connections without TLS")),
+            (Ok("0"), _) => is(true, "tls-port is 0"),
+            (Err(_), _) | (_, Err(_)) if node.is_plain => is(true, "it answers without TLS"),
+            (_, port) => {
+                let port = port?;
+                is(port != "0", &format!("port {port} takes connections without TLS"))
+            }
         },
     },
     Item {
@@ -39,8 +44,13 @@ pub const ITEMS: &[Item] = &[
         remedy: "tls-cluster yes, tls-replication yes",
         open: |node| {
             let settings = ["tls-cluster", "tls-replication"];
-            let needed = settings.into_iter().skip(usize::from(!node.is_on("cluster-enabled")));
-            let off: Vec<&str> = needed.filter(|name| !node.is_on(name)).collect();
+            let needed = settings.into_iter().skip(usize::from(!node.is_on("cluster-enabled")?));
+            // A server that was built without TLS has none of its settings.
+            let has_tls = node.setting("tls-port").is_ok() || !node.is_plain;
+            let mut off = Vec::new();
+            for name in needed {
+                off.extend((!has_tls || !node.is_on(name)?).then_some(name));
+            }
             is(!off.is_empty(), &format!("no {}", off.join(", no ")))
         },
     },
@@ -48,7 +58,8 @@ pub const ITEMS: &[Item] = &[
         title: "Each program has its own user with rules.",
         remedy: "ACL SETUSER NAME on >PASSWORD ~KEYS +COMMANDS",
         open: |node| {
-            let has_own = node.users.iter().any(|user| user.name != "default" && !user.may_all);
+            let is_limited = |user: &User| user.name != "default" && !user.may_all;
+            let has_own = node.users.as_ref()?.iter().any(is_limited);
             is(!has_own, "there is no user with rules")
         },
     },
@@ -57,7 +68,7 @@ pub const ITEMS: &[Item] = &[
         remedy: "ACL SETUSER default off; first give the replicas a user",
         open: |node| {
             let is_free = |user: &User| user.name == "default" && user.may_all;
-            is(node.users.iter().any(is_free), "default may do everything")
+            is(node.users.as_ref()?.iter().any(is_free), "default may do everything")
         },
     },
     Item {
@@ -65,31 +76,38 @@ pub const ITEMS: &[Item] = &[
         remedy: "ACL SETUSER NAME -@dangerous",
         open: |node| {
             // Somebody has to look after the cluster: whoever asks, unless that is everybody.
-            let is_ordinary = |user: &&User| user.name == "default" || user.name != node.asker;
-            let may =
-                node.users.iter().filter(is_ordinary).filter(|user| !user.dangerous.is_empty());
-            let told: Vec<String> = may
-                .map(|user| format!("{} can send {}", user.name, user.dangerous.join(", ")))
-                .collect();
+            let asker = node.asker.as_ref()?;
+            let is_ordinary = |user: &&User| user.name == "default" || user.name != *asker;
+            let mut told = Vec::new();
+            for user in node.users.as_ref()?.iter().filter(is_ordinary) {
+                let commands = user.dangerous.as_ref()?.join(", ");
+                told.extend(is(
+                    !commands.is_empty(),
+                    &format!("{} can send {commands}", user.name),
+                )?);
+            }
             is(!told.is_empty(), &told.join("; "))
         },
     },
     Item {
         title: "Nodes listen only on private addresses.",
         remedy: "bind, with the private address of the machine",
-        open: |node| open_places(node).map(|places| format!("bind is {places}")),
+        open: |node| {
+            Ok(open_places(node.setting("bind")?).map(|places| format!("bind is {places}")))
+        },
     },
     Item {
         title: "Protected mode is on.",
         remedy: "protected-mode yes",
-        open: |node| is(!node.is_on("protected-mode"), "protected-mode is no"),
+        open: |node| is(!node.is_on("protected-mode")?, "protected-mode is no"),
     },
     Item {
         title: "Only nodes reach the bus ports.",
         remedy: "bind, with a private address; and a firewall that lets only the nodes in",
         open: |node| {
-            let places = open_places(node).filter(|_| node.is_on("cluster-enabled"))?;
-            Some(format!("port {} listens on {places}, too", bus_port(node)))
+            let has_bus = node.is_on("cluster-enabled")?;
+            let places = open_places(node.setting("bind")?).filter(|_| has_bus);
+            Ok(places.map(|places| format!("port {} listens on {places}, too", bus_port(node))))
         },
     },
     Item {
@@ -98,31 +116,26 @@ pub const ITEMS: &[Item] = &[
         open: |node| {
             const SETTINGS: [&str; 3] =
                 ["enable-debug-command", "enable-module-command", "enable-protected-configs"];
-            let on = SETTINGS.into_iter().filter(|name| !["", "no"].contains(&node.setting(name)));
-            let on: Vec<String> =
-                on.map(|name| format!("{name} is {}", node.setting(name))).collect();
+            let mut on = Vec::new();
+            for name in SETTINGS {
+                let Ok(value) = node.setting(name) else { continue };
+                on.extend(is(value != "no", &format!("{name} is {value}"))?);
+            }
+            if on.is_empty() {
+                SETTINGS.into_iter().try_for_each(|name| node.setting(name).map(drop))?;
+            }
             is(!on.is_empty(), &on.join(", "))
         },
     },
     Item {
         title: "The release still gets security fixes.",
         remedy: "install a newer release; move the masters away first, one node after the other",
-        open: |node| {
-            let (name, oldest) =
-                if node.release.is_valkey { ("Valkey", VALKEY) } else { ("Redis", REDIS) };
-            let (major, minor) = oldest;
-            let text = format!("{name} {} is older than {major}.{minor}", node.release.version);
-            is(node.release.line() < oldest, &text)
-        },
+        open: |node| Ok(node.release.as_ref()?.end_of_life(&release::today())),
     },
 ];
 
-/// The oldest releases that still got fixes in December 2026.
-const REDIS: (u32, u32) = (7, 4);
-const VALKEY: (u32, u32) = (7, 2);
-
-fn is(open: bool, why: &str) -> Option<String> {
-    open.then(|| why.to_owned())
+fn is(open: bool, why: &str) -> Known<Option<String>> {
+    Ok(open.then(|| why.to_owned()))
 }
 
 fn names<'a>(users: impl Iterator<Item = &'a User>, do_what: &str) -> Option<String> {
@@ -131,8 +144,7 @@ fn names<'a>(users: impl Iterator<Item = &'a User>, do_what: &str) -> Option<Str
 }
 
 /// The addresses on which a node listens that are not private ones.
-fn open_places(node: &Node) -> Option<String> {
-    let bind = node.setting("bind");
+fn open_places(bind: &str) -> Option<String> {
     if bind.trim().is_empty() {
         return Some("all addresses".to_owned());
     }
@@ -154,20 +166,29 @@ fn is_private(place: &str) -> bool {
 
 fn bus_port(node: &Node) -> u32 {
     const OFFSET: u32 = 10_000;
-    let number = |name: &str| node.setting(name).parse().ok().filter(|&number| number > 0);
-    let port = if node.is_on("tls-cluster") { number("tls-port") } else { number("port") };
+    let number = |name: &str| node.setting(name).ok()?.parse().ok().filter(|&number| number > 0);
+    let port = number(if node.is_on("tls-cluster") == Ok(true) { "tls-port" } else { "port" });
     number("cluster-port").unwrap_or(port.unwrap_or(0) + OFFSET)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::release::Release;
 
-    fn node(settings: &[(&str, &str)]) -> Node {
-        let settings = settings.iter().map(|&(name, value)| (name.to_owned(), value.to_owned()));
-        let release = Release { is_valkey: true, version: "9.1.2".to_owned() };
-        Node { settings: settings.collect(), release, asker: "admin".to_owned(), ..Node::default() }
+    fn node() -> Node {
+        Node { asker: Ok("admin".to_owned()), ..Node::unreached(String::new(), "no".to_owned()) }
+    }
+
+    #[test]
+    fn nothing_is_closed_on_a_node_that_tells_nothing() {
+        assert!(ITEMS.iter().all(|item| (item.open)(&node()).is_err()));
+    }
+
+    #[test]
+    fn redis_6_has_no_settings_that_limit_debug() {
+        let debug = ITEMS.iter().find(|item| item.title.contains("load modules")).unwrap();
+        let node = Node { settings: Ok([("port".to_owned(), "1".to_owned())].into()), ..node() };
+        assert!((debug.open)(&node).unwrap_err().contains("enable-debug-command"));
     }
 
     #[test]
@@ -180,7 +201,7 @@ mod tests {
             ("0.0.0.0", Some("0.0.0.0")),
             ("", Some("all addresses")),
         ] {
-            assert_eq!(open_places(&node(&[("bind", bind)])).as_deref(), open, "{bind}");
+            assert_eq!(open_places(bind).as_deref(), open, "{bind}");
         }
     }
 
@@ -191,15 +212,15 @@ mod tests {
             name: name.to_owned(),
             needs_password: true,
             may_all: !dangerous.is_empty(),
-            dangerous: dangerous.to_vec(),
+            dangerous: Ok(dangerous.to_vec()),
         };
-        let mut node = node(&[]);
-        node.users = vec![user("admin", &["KEYS"]), user("app", &[])];
-        assert_eq!((ordinary.open)(&node), None);
-        node.users.push(user("shop", &["KEYS", "DEBUG"]));
-        assert_eq!((ordinary.open)(&node).as_deref(), Some("shop can send KEYS, DEBUG"));
-        node.asker = "default".to_owned();
-        node.users = vec![user("default", &["KEYS"])];
-        assert_eq!((ordinary.open)(&node).as_deref(), Some("default can send KEYS"));
+        let verdict = |asker: &str, users| {
+            (ordinary.open)(&Node { asker: Ok(asker.to_owned()), users: Ok(users), ..node() })
+        };
+        assert_eq!(verdict("admin", vec![user("admin", &["KEYS"]), user("app", &[])]), Ok(None));
+        let shop = verdict("admin", vec![user("shop", &["KEYS", "DEBUG"])]);
+        assert_eq!(shop, is(true, "shop can send KEYS, DEBUG"));
+        let default = verdict("default", vec![user("default", &["KEYS"])]);
+        assert_eq!(default, is(true, "default can send KEYS"));
     }
 }

@@ -11,14 +11,15 @@ mod items;
 mod node;
 
 use std::io::Write;
-use std::path::PathBuf;
 
-use clap::{Parser, ValueHint};
-use hashslot::live::{Endpoint, Login, Topology};
+use clap::Parser;
+use hashslot::live::{Endpoint, Row, Topology, Trouble};
+use hashslot_core::data::Reply;
+use hashslot_core::view::counted;
 use serde::Serialize;
 
 use crate::failure::Failure;
-use crate::line::{Line, Tls};
+use crate::line::{Remote, RemoteArgs};
 use crate::output;
 use crate::terminal::{Ink, Terminal, harmless};
 use items::ITEMS;
@@ -26,33 +27,29 @@ use node::Node;
 
 const EXAMPLES: &str = "\
 Examples:
-  hashslot check 10.0.0.5:7000
-  HASHSLOT_USER=admin HASHSLOT_PASSWORD=... hashslot check 10.0.0.5:7000
-  hashslot check 10.0.0.5:7000 --tls --cacert ca.crt --password-file secret
+  hashslot check redis.example:7000
+  HASHSLOT_USER=admin HASHSLOT_PASSWORD=... hashslot check redis.example:7000
+  hashslot check redis.example:7000 --tls --cacert ca.crt --password-file secret
+  hashslot check rediss://admin@redis.example:7000
   hashslot check 127.0.0.1:7000 --json       for programs
 
 Lesson 22 explains the items: `hashslot run 22`
 
 Environment:
   HASHSLOT_USER      the user to log in as; it must be allowed to read settings and users
-  HASHSLOT_PASSWORD  the password
+  HASHSLOT_PASSWORD  the password; else REDISCLI_AUTH
 
 Exit codes:
-  0  nothing is open
+  0  everything was checked, and nothing is open
   1  something is open
-  2  a node could not be asked, or the command line could not be understood";
+  2  a node could not be asked; nothing is open, but an item could not be checked; or the command
+     line could not be understood";
 
 #[derive(Debug, Parser)]
 #[command(after_help = EXAMPLES)]
 pub struct CheckArgs {
-    /// A node; the others of its cluster are asked, too
-    #[arg(value_name = "HOST:PORT", value_hint = ValueHint::Hostname)]
-    node: String,
-    /// The file whose first line is the password
-    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
-    password_file: Option<PathBuf>,
     #[command(flatten)]
-    tls: Tls,
+    remote: RemoteArgs,
     /// Print one JSON object
     #[arg(long)]
     json: bool,
@@ -64,6 +61,8 @@ struct Found {
     item: usize,
     title: &'static str,
     open: Vec<Open>,
+    /// Where the item could not be checked.
+    unchecked: Vec<Open>,
     remedy: &'static str,
 }
 
@@ -80,106 +79,120 @@ struct Report {
 }
 
 pub fn run(args: &CheckArgs) -> Result<(), Failure> {
-    let login = Login::find(args.password_file.as_deref()).map_err(unable)?;
-    let nodes = ask_all(args, login.as_ref())?;
-    let found = ITEMS.iter().enumerate().map(|(index, item)| {
-        let open = nodes
-            .iter()
-            .filter_map(|node| Some(Open { node: node.address.clone(), why: (item.open)(node)? }));
-        Found { item: index + 1, title: item.title, open: open.collect(), remedy: item.remedy }
-    });
-    let items = found.collect();
-    let report = Report { nodes: nodes.iter().map(|node| node.address.clone()).collect(), items };
-    if args.json {
-        writeln!(output::stdout(), "{}", serde_json::to_string(&report)?)?;
-    } else {
-        report.show(&Terminal::stdout())?;
+    let nodes = args.remote.resolve().and_then(|remote| ask_all(&remote));
+    let nodes = nodes.map_err(|trouble| Failure::usage(harmless(&trouble.to_string())))?;
+    let report = Report::of(&nodes);
+    match args.json {
+        true => writeln!(output::stdout(), "{}", serde_json::to_string(&report)?)?,
+        false => report.show(&Terminal::stdout())?,
     }
-    if report.open().next().is_some() { Err(Failure::Shown) } else { Ok(()) }
-}
-
-fn unable(trouble: impl ToString) -> Failure {
-    Failure::Usage(trouble.to_string())
+    match report.counts() {
+        _ if nodes.iter().any(|node| !node.is_reached) => Err(Failure::Unable),
+        (1.., _) => Err(Failure::Shown),
+        (0, 1..) => Err(Failure::Unable),
+        (0, 0) => Ok(()),
+    }
 }
 
 /// What all nodes of the cluster say; or the one, if it is in none.
-fn ask_all(args: &CheckArgs, login: Option<&Login>) -> Result<Vec<Node>, Failure> {
-    let place = |text: &str| {
-        let endpoint = Endpoint::parse(text).filter(|endpoint| !endpoint.host.is_empty());
-        endpoint
-            .ok_or_else(|| unable(format!("{text} is not the address of a node: write HOST:PORT")))
+fn ask_all(remote: &Remote) -> Result<Vec<Node>, Trouble> {
+    let mut line = remote.open()?;
+    let mut nodes = vec![Node::ask(&mut line)?];
+    let view = match line.say(&["CLUSTER", "NODES"])? {
+        Reply::Error(error) if error.contains("cluster support disabled") => return Ok(nodes),
+        Reply::Bulk(table) => Topology::parse(&String::from_utf8_lossy(&table)),
+        _ => None,
     };
-    let first = place(&args.node)?;
-    let open = |endpoint: &Endpoint| Line::open(endpoint, login, &args.tls).map_err(unable);
-    let mut line = open(&first)?;
-    let asked = Node::ask(&mut line).map_err(unable)?;
-    if !asked.is_on("cluster-enabled") {
-        return Ok(vec![asked]);
-    }
-    let table = line.text(&["CLUSTER", "NODES"]).map_err(unable)?;
-    let rows = Topology::parse(&table).map_or(Vec::new(), |topology| topology.rows);
-    let mut nodes = vec![asked];
-    for row in rows.iter().filter(|row| !row.flags.contains("myself")) {
-        let mut endpoint =
-            place(&row.address).or_else(|error| match Endpoint::parse(&row.address) {
-                Some(known) => Ok(Endpoint { host: first.host.clone(), ..known }),
-                None => Err(error),
-            })?;
-        endpoint.bus_port = None;
-        nodes.push(Node::ask(&mut open(&endpoint)?).map_err(unable)?);
-    }
+    let Some(view) = view else {
+        let why = "CLUSTER NODES cannot be read".to_owned();
+        nodes.push(Node::unreached("the other nodes".to_owned(), why));
+        return Ok(nodes);
+    };
+    let peers = view.rows.iter().filter(|row| !row.has("myself") && !row.has("handshake"));
+    nodes.extend(peers.map(|row| ask_peer(remote, row)));
     nodes.sort_by(|one, other| one.address.cmp(&other.address));
     Ok(nodes)
 }
 
+fn ask_peer(remote: &Remote, row: &Row) -> Node {
+    let Some(endpoint) = Endpoint::parse(&row.address).filter(|it| it.port != 0) else {
+        return Node::unreached(row.id.to_string(), "its address is not known".to_owned());
+    };
+    let address = format!("{}:{}", endpoint.host, endpoint.port);
+    crate::progress::set(&*address);
+    let asked = remote.open_peer(&endpoint).and_then(|mut line| Node::ask(&mut line));
+    asked.unwrap_or_else(|trouble| Node::unreached(address, trouble.to_string()))
+}
+
 impl Report {
-    fn open(&self) -> impl Iterator<Item = &Found> {
-        self.items.iter().filter(|found| !found.open.is_empty())
+    fn of(nodes: &[Node]) -> Report {
+        let found = ITEMS.iter().zip(1..).map(|(item, number)| {
+            let (mut open, mut unchecked) = (Vec::new(), Vec::new());
+            for node in nodes {
+                let at = |why| Open { node: node.address.clone(), why };
+                match (item.open)(node) {
+                    Ok(why) => open.extend(why.map(at)),
+                    Err(why) => unchecked.push(at(why)),
+                }
+            }
+            Found { item: number, title: item.title, open, unchecked, remedy: item.remedy }
+        });
+        Report {
+            nodes: nodes.iter().map(|it| it.address.clone()).collect(),
+            items: found.collect(),
+        }
+    }
+
+    /// How many items are open, and how many others could not be checked on every node.
+    fn counts(&self) -> (usize, usize) {
+        let open = self.items.iter().filter(|it| !it.open.is_empty()).count();
+        (open, self.items.iter().filter(|it| it.is_notable()).count() - open)
     }
 
     fn show(&self, terminal: &Terminal) -> std::io::Result<()> {
-        let (all, open) = (self.items.len(), self.open().count());
-        let nodes = match self.nodes.len() {
-            1 => "1 node".to_owned(),
-            count => format!("{count} nodes"),
-        };
-        let ink = if open == 0 { Ink::Good } else { Ink::Bad };
+        let (all, (open, unchecked), mut out) = (self.items.len(), self.counts(), output::stdout());
+        let ink = if open + unchecked == 0 { Ink::Good } else { Ink::Bad };
         let verdict = terminal.paint(ink, &format!("{open} of {all} items are open"));
-        writeln!(output::stdout(), "{verdict} on {nodes}.")?;
-        for found in self.open() {
-            writeln!(
-                output::stdout(),
-                "\n{:2}  {}",
-                found.item,
-                terminal.paint(Ink::Strong, found.title)
-            )?;
-            for (why, nodes) in found.reasons() {
-                let place = if nodes.len() == self.nodes.len() {
-                    "all nodes".to_owned()
-                } else {
-                    nodes.join(", ")
-                };
-                writeln!(output::stdout(), "    open: {} ({place})", harmless(why))?;
+        write!(out, "{verdict} on {}.", counted(self.nodes.len() as u64, "node"))?;
+        match unchecked {
+            0 => writeln!(out)?,
+            _ => writeln!(out, " {} could not be checked.", counted(unchecked as u64, "item"))?,
+        }
+        for found in self.items.iter().filter(|found| found.is_notable()) {
+            writeln!(out, "\n{:2}  {}", found.item, terminal.paint(Ink::Strong, found.title))?;
+            for (state, list) in [("open", &found.open), ("could not be checked", &found.unchecked)]
+            {
+                for (why, nodes) in by_reason(list) {
+                    let is_all = nodes.len() == self.nodes.len();
+                    let place = if is_all { "all nodes".to_owned() } else { nodes.join(", ") };
+                    writeln!(out, "    {state}: {}", harmless(&format!("{why} ({place})")))?;
+                }
             }
-            writeln!(output::stdout(), "    remedy: {}", found.remedy)?;
+            if !found.open.is_empty() {
+                writeln!(out, "    remedy: {}", found.remedy)?;
+            }
         }
         if open < all {
-            writeln!(output::stdout(), "\nThe firewall cannot be seen from here. Check it, too.")?;
+            writeln!(out, "\nThe firewall cannot be seen from here. Check it, too.")?;
         }
         Ok(())
     }
 }
 
 impl Found {
-    /// Why it is open, each reason with its nodes.
-    fn reasons(&self) -> Vec<(&str, Vec<&str>)> {
-        let mut reasons: Vec<(&str, Vec<&str>)> = Vec::new();
-        for open in &self.open {
-            match reasons.iter_mut().find(|(why, _)| *why == open.why) {
-                Some((_, nodes)) => nodes.push(&open.node),
-                None => reasons.push((&open.why, vec![&open.node])),
-            }
-        }
-        reasons
+    fn is_notable(&self) -> bool {
+        !self.open.is_empty() || !self.unchecked.is_empty()
     }
+}
+
+/// Each reason with its nodes.
+fn by_reason(list: &[Open]) -> Vec<(&str, Vec<&str>)> {
+    let mut reasons: Vec<(&str, Vec<&str>)> = Vec::new();
+    for open in list {
+        match reasons.iter_mut().find(|(why, _)| *why == open.why) {
+            Some((_, nodes)) => nodes.push(&open.node),
+            None => reasons.push((&open.why, vec![&open.node])),
+        }
+    }
+    reasons
 }

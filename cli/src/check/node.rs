@@ -1,4 +1,4 @@
-//! What a node says of its settings and its users.
+//! What a node says of its settings and its users. Each part may be unknown, with the reason.
 
 use std::collections::BTreeMap;
 
@@ -8,9 +8,10 @@ use hashslot_core::data::Reply;
 use crate::line::Line;
 use crate::release::Release;
 
-/// What ordinary users should not be able to say, each in a call that [`ACL DRYRUN`] takes.
-///
-/// [`ACL DRYRUN`]: https://redis.io/docs/latest/commands/acl-dryrun/
+/// A value, or why it could not be read.
+pub type Known<T> = Result<T, String>;
+
+/// What ordinary users should not be able to run, each as a call for ACL DRYRUN.
 const DANGEROUS: [&[&str]; 6] = [
     &["KEYS", "*"],
     &["FLUSHALL"],
@@ -21,57 +22,112 @@ const DANGEROUS: [&[&str]; 6] = [
 ];
 
 /// A node, as it described itself.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub struct Node {
     pub address: String,
-    pub settings: BTreeMap<String, String>,
-    pub users: Vec<User>,
-    /// Who asked.
-    pub asker: String,
-    pub release: Release,
+    pub is_reached: bool,
+    /// Whether it answered on a connection without TLS.
+    pub is_plain: bool,
+    pub settings: Known<BTreeMap<String, String>>,
+    pub users: Known<Vec<User>>,
+    /// The user that asked.
+    pub asker: Known<String>,
+    pub release: Known<Release>,
 }
 
 /// A user who can log in.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct User {
     pub name: String,
     pub needs_password: bool,
     /// Whether there is nothing that this user may not do.
     pub may_all: bool,
-    /// The dangerous commands that this user may say.
-    pub dangerous: Vec<&'static str>,
+    /// The dangerous commands that this user may run.
+    pub dangerous: Known<Vec<&'static str>>,
 }
 
 impl Node {
     pub fn ask(line: &mut Line) -> Result<Node, Trouble> {
-        let texts = line.list(&["CONFIG", "GET", "*"])?;
-        let pairs = texts.chunks_exact(2).map(|pair| (pair[0].clone(), pair[1].clone()));
-        let settings = pairs.collect();
-        let mut users: Vec<User> =
-            line.list(&["ACL", "LIST"])?.iter().filter_map(|rules| User::read(rules)).collect();
-        for user in &mut users {
-            for &command in &DANGEROUS {
-                let call = [&["ACL", "DRYRUN", &user.name], command].concat();
-                match line.say(&call)? {
-                    reply if reply == Reply::ok() || reply == Reply::bulk("OK") => {
-                        user.dangerous.push(command[0])
-                    }
-                    _ => {}
-                }
-            }
+        let settings = texts(line, &["CONFIG", "GET", "*"])?.map(|texts| {
+            texts.chunks_exact(2).map(|pair| (pair[0].clone(), pair[1].clone())).collect()
+        });
+        let mut users: Known<Vec<User>> = texts(line, &["ACL", "LIST"])?
+            .map(|rules| rules.iter().filter_map(|rules| User::read(rules)).collect());
+        for user in users.iter_mut().flatten() {
+            user.dangerous = dangerous(line, &user.name)?;
         }
-        let asker = line.text(&["ACL", "WHOAMI"])?;
-        let release = Release::read(&line.text(&["INFO", "server"])?);
-        Ok(Node { address: line.address.clone(), settings, users, asker, release })
+        let asker = texts(line, &["ACL", "WHOAMI"])?.map(|texts| texts.concat());
+        let release = texts(line, &["INFO", "server"])?.and_then(|texts| {
+            let release = Some(Release::read(&texts.concat())).filter(|it| !it.version.is_empty());
+            release.ok_or_else(|| "INFO names no version".to_owned())
+        });
+        let (address, is_plain) = (line.address.clone(), !line.is_tls);
+        Ok(Node { address, is_reached: true, is_plain, settings, users, asker, release })
     }
 
-    pub fn setting(&self, name: &str) -> &str {
-        self.settings.get(name).map_or("", String::as_str)
+    /// A node of which nothing is known.
+    pub fn unreached(address: String, why: String) -> Node {
+        Node {
+            address,
+            is_reached: false,
+            is_plain: false,
+            settings: Err(why.clone()),
+            users: Err(why.clone()),
+            asker: Err(why.clone()),
+            release: Err(why),
+        }
     }
 
-    pub fn is_on(&self, name: &str) -> bool {
-        self.setting(name) == "yes"
+    pub fn setting(&self, name: &str) -> Known<&str> {
+        let found = self.settings.as_ref()?.get(name).map(String::as_str);
+        found.ok_or_else(|| format!("this server shows no setting {name}"))
     }
+
+    pub fn is_on(&self, name: &str) -> Known<bool> {
+        Ok(self.setting(name)? == "yes")
+    }
+}
+
+/// The strings of a reply. The outer error ends the check: no answer, or no login.
+fn texts(line: &mut Line, words: &[&str]) -> Result<Known<Vec<String>>, Trouble> {
+    fn flatten(reply: Reply) -> Vec<String> {
+        match reply {
+            Reply::Array(parts) => parts.into_iter().flat_map(flatten).collect(),
+            Reply::Bulk(text) => vec![String::from_utf8_lossy(&text).into_owned()],
+            Reply::Simple(text) => vec![text.into_owned()],
+            _ => vec![String::new()],
+        }
+    }
+    match line.say(words)? {
+        Reply::Error(error) if error.starts_with("NOAUTH") || error.starts_with("DENIED") => {
+            Err(Trouble::new(format!(
+                "{} lets nobody in without a password: set HASHSLOT_PASSWORD (and HASHSLOT_USER), \
+                 or name a file with --password-file",
+                line.address
+            )))
+        }
+        Reply::Error(error) => {
+            let why = match error.starts_with("NOPERM") {
+                true => "is not allowed for this user",
+                false => "does not work on this server",
+            };
+            Ok(Err(format!("{} {why}", words[..2].join(" "))))
+        }
+        reply => Ok(Ok(flatten(reply))),
+    }
+}
+
+fn dangerous(line: &mut Line, user: &str) -> Result<Known<Vec<&'static str>>, Trouble> {
+    // A command that was renamed is an error too, so a harmless one tells whether DRYRUN works.
+    if let Err(why) = texts(line, &["ACL", "DRYRUN", user, "PING"])? {
+        return Ok(Err(why));
+    }
+    let mut allowed = Vec::new();
+    for command in DANGEROUS {
+        let answer = texts(line, &[&["ACL", "DRYRUN", user], command].concat())?;
+        allowed.extend(answer.is_ok_and(|texts| texts == ["OK"]).then_some(command[0]));
+    }
+    Ok(Ok(allowed))
 }
 
 impl User {
@@ -84,7 +140,7 @@ impl User {
             name: words.get(1).copied().unwrap_or_default().to_owned(),
             needs_password: !has("nopass"),
             may_all: has("~*") && has("+@all") && !limits,
-            dangerous: Vec::new(),
+            dangerous: Ok(Vec::new()),
         })
     }
 }

@@ -4,11 +4,13 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use percent_encoding::percent_decode_str;
 use serde_json::Value;
 use ureq::http::Response;
 use ureq::{Agent, Body, Error};
 
 use crate::failure::Failure;
+use crate::terminal::without_credentials;
 
 /// A saved run may be long.
 const ANSWER_BYTES_MAX: u64 = 1 << 30;
@@ -28,7 +30,10 @@ impl Server {
             .timeout_global(Some(PATIENCE))
             .proxy(None)
             .build();
-        let url = format!("{}/", url.trim_end_matches('/'));
+        let credentials = url.split_once("://").and_then(|(_, rest)| rest.rsplit_once('@'));
+        let in_url = credentials.map(|(it, _)| it.split_once(':').map_or(it, |(_, word)| word));
+        let secret = secret.or(in_url.map(|it| percent_decode_str(it).decode_utf8_lossy().into()));
+        let url = format!("{}/", without_credentials(url).trim_end_matches('/'));
         let login =
             secret.map(|secret| format!("Basic {}", STANDARD.encode(format!("default:{secret}"))));
         Server { agent: config.into(), url, login }

@@ -1,15 +1,19 @@
-//! A plain connection: a call, and its reply as it came.
+//! A connection to a real server, with or without TLS: a call, and its reply as it came.
 
 use std::io::{self, Read, Write};
 use std::net::{SocketAddr, TcpStream};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
 use hashslot_core::data::{Reply, decode_reply, encode_call};
+use tokio_rustls::rustls::pki_types::ServerName;
+use tokio_rustls::rustls::{ClientConfig, ClientConnection, Stream};
 
 /// A client of a real server that waits for each reply.
 pub struct Connection {
     stream: TcpStream,
+    tls: Option<Box<ClientConnection>>,
     buffer: BytesMut,
     /// What has come of the reply that is being read.
     raw: BytesMut,
@@ -29,12 +33,28 @@ impl Connection {
         stream.set_nodelay(true)?;
         stream.set_read_timeout(Some(patience))?;
         stream.set_write_timeout(Some(patience))?;
-        Ok(Connection { stream, buffer: BytesMut::new(), raw: BytesMut::new() })
+        Ok(Connection { stream, tls: None, buffer: BytesMut::new(), raw: BytesMut::new() })
+    }
+
+    /// Makes the TLS handshake on a new connection. `name` is the server's, for SNI.
+    pub fn start_tls(&mut self, config: Arc<ClientConfig>, name: &str) -> io::Result<()> {
+        let name = ServerName::try_from(name.to_owned()).map_err(io::Error::other)?;
+        let mut tls = ClientConnection::new(config, name).map_err(io::Error::other)?;
+        while tls.is_handshaking() {
+            if tls.complete_io(&mut self.stream)? == (0, 0) {
+                return Err(io::ErrorKind::TimedOut.into());
+            }
+        }
+        self.tls = Some(Box::new(tls));
+        Ok(())
     }
 
     /// Sends a call and waits for its reply.
     pub fn call(&mut self, args: &[Bytes]) -> io::Result<Answer> {
-        self.stream.write_all(&encode_call(args))?;
+        match &mut self.tls {
+            Some(tls) => Stream::new(&mut **tls, &mut self.stream).write_all(&encode_call(args))?,
+            None => self.stream.write_all(&encode_call(args))?,
+        }
         self.read()
     }
 
@@ -53,7 +73,10 @@ impl Connection {
                 return Ok(Answer { reply, bytes: self.raw.split_to(used).freeze() });
             }
             let mut chunk = [0; 16 * 1024];
-            let read = self.stream.read(&mut chunk)?;
+            let read = match &mut self.tls {
+                Some(tls) => Stream::new(&mut **tls, &mut self.stream).read(&mut chunk)?,
+                None => self.stream.read(&mut chunk)?,
+            };
             if read == 0 {
                 return Err(io::ErrorKind::ConnectionAborted.into());
             }

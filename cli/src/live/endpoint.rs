@@ -2,11 +2,11 @@
 //!
 //! | text | where |
 //! |---|---|
-//! | `10.0.0.5:7000@17000` | CLUSTER NODES; before 4.0 without the bus port |
+//! | `192.0.2.5:7000@17000` | CLUSTER NODES; before 4.0 without the bus port |
 //! | `:7000@17000` | the same, of a node that has not heard its own address yet |
 //! | `::1:7000@17000` | IPv6, without brackets |
-//! | `10.0.0.5:7000@17000,a.example` | with a hostname, since 7.0 |
-//! | `10.0.0.5:7000@17000,,shard-id=...` | with other fields, in nodes.conf since 7.2 |
+//! | `192.0.2.5:7000@17000,a.example` | with a hostname, since 7.0 |
+//! | `192.0.2.5:7000@17000,,shard-id=...` | with other fields, in nodes.conf since 7.2 |
 //! | `a.example:7000`, `:7000` | MOVED and ASK; an empty host is the one that was asked |
 
 use std::io;

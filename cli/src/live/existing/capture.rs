@@ -6,6 +6,7 @@
 //! They are looked for where the cluster tells its clients to look: CLUSTER SLOTS gives the kind of
 //! endpoint that is preferred there (since 7.0), CLUSTER NODES has all that is known of each.
 
+use std::fmt::Display;
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
@@ -56,18 +57,28 @@ pub fn connect(to: SocketAddr, login: Option<&Login>) -> Result<Connection, Trou
              may connect to it"
         ))
     })?;
-    if let Some(login) = login {
-        match connection.say(&login.words()) {
-            Ok(reply) if reply == Reply::ok() => {}
-            Ok(Reply::Error(error)) => return Err(refused(to, &error)),
-            Ok(_) | Err(_) => return Err(Trouble::new(format!("{to} does not answer AUTH"))),
-        }
-    }
+    log_in(&mut connection, &to, login)?;
     Ok(connection)
 }
 
+/// Sends AUTH, if there is a login. `to` names the node in messages.
+pub fn log_in(
+    connection: &mut Connection,
+    to: &dyn Display,
+    login: Option<&Login>,
+) -> Result<(), Trouble> {
+    let Some(login) = login else { return Ok(()) };
+    match connection.say(&login.words()) {
+        Ok(reply) if login.is_accepted(&reply) => Ok(()),
+        Ok(Reply::Error(error)) => Err(refused(to, &error)),
+        Ok(_) | Err(_) => {
+            Err(Trouble::new(format!("{to} does not answer AUTH; does it want TLS?")))
+        }
+    }
+}
+
 /// Why a node does not let us in. What it says has no secrets in it.
-fn refused(at: SocketAddr, error: &str) -> Trouble {
+fn refused(at: &dyn Display, error: &str) -> Trouble {
     let code = error.split(' ').next().unwrap_or_default();
     Trouble::new(match code {
         "WRONGPASS" => format!(
@@ -93,7 +104,7 @@ fn text(connection: &mut Connection, at: SocketAddr, words: &[&str]) -> Result<S
         Ok(Reply::Bulk(text) | Reply::Verbatim { text, .. }) => {
             Ok(String::from_utf8_lossy(&text).into_owned())
         }
-        Ok(Reply::Error(error)) => Err(refused(at, &error)),
+        Ok(Reply::Error(error)) => Err(refused(&at, &error)),
         Ok(_) => Err(Trouble::new(format!("{at} is not a Redis server: name a node of a cluster"))),
         Err(error) => Err(Trouble::new(format!("{at} does not answer: {error}; is it a node?"))),
     }
@@ -301,7 +312,7 @@ mod tests {
     #[test]
     fn a_server_that_lets_nobody_in_is_told_with_its_remedy() {
         let at: SocketAddr = "10.0.0.1:6379".parse().unwrap();
-        let said = |error: &str| refused(at, error).to_string();
+        let said = |error: &str| refused(&at, error).to_string();
         assert!(said("NOAUTH Authentication required.").contains("set HASHSLOT_PASSWORD"));
         assert!(said("WRONGPASS invalid").contains("check HASHSLOT_USER"));
         let no_cluster = "ERR This instance has cluster support disabled";

@@ -1,7 +1,6 @@
 //! A user's name and password, which are never shown.
 
 use std::env;
-use std::fs;
 use std::io::{self, Read, Write};
 use std::net::TcpStream;
 use std::path::Path;
@@ -9,34 +8,56 @@ use std::path::Path;
 use bytes::{Bytes, BytesMut};
 use hashslot_core::data::{Reply, decode_reply, encode_call};
 
-use crate::live::Trouble;
+use crate::file::first_line;
+use crate::live::{Address, Trouble};
 
 const USER: &str = "HASHSLOT_USER";
 const PASSWORD: &str = "HASHSLOT_PASSWORD";
+const REDIS_CLI: &str = "REDISCLI_AUTH";
 
 /// How to log in. It has no way to be printed.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Login {
     user: Option<String>,
     password: String,
+    /// It comes from the variable of redis-cli, which may be meant for another server.
+    is_ambient: bool,
 }
 
 impl Login {
     /// From a file, or else from the environment; nothing if neither has a password.
     pub fn find(file: Option<&Path>) -> Result<Option<Login>, Trouble> {
-        let password = match file {
-            Some(path) => Some(read(path)?),
-            None => env::var(PASSWORD).ok(),
-        };
-        let user = env::var(USER).ok().filter(|user| !user.is_empty());
-        match (password.filter(|password| !password.is_empty()), &user) {
-            (Some(password), _) => Ok(Some(Login { user, password })),
+        Login::resolve(file, None, None)
+    }
+
+    /// The same, but credentials in the URL of a server go before those of the environment.
+    pub fn of(file: Option<&Path>, address: &Address) -> Result<Option<Login>, Trouble> {
+        Login::resolve(file, address.user.clone(), address.password.clone())
+    }
+
+    fn resolve(
+        file: Option<&Path>,
+        user: Option<String>,
+        password: Option<String>,
+    ) -> Result<Option<Login>, Trouble> {
+        let variable = |name| env::var(name).ok().filter(|value| !value.is_empty());
+        let read = file.map(first_line).transpose().map_err(|it| Trouble::new(it.to_string()))?;
+        let password = read.or(password).or_else(|| variable(PASSWORD));
+        let (user, is_ambient) = (user.or_else(|| variable(USER)), password.is_none());
+        match (password.or_else(|| variable(REDIS_CLI)), &user) {
+            (Some(password), _) => Ok(Some(Login { user, password, is_ambient })),
             (None, None) => Ok(None),
             (None, Some(_)) => Err(Trouble::new(format!(
-                "{USER} is set, but there is no password: set {PASSWORD}, or name a file with \
+                "there is a user ({USER}), but no password: set {PASSWORD}, or name a file with \
                  --password-file"
             ))),
         }
+    }
+
+    /// Whether the connection can be used after this reply to AUTH.
+    pub(super) fn is_accepted(&self, reply: &Reply) -> bool {
+        let needs_none = matches!(reply, Reply::Error(it) if it.contains("without any password"));
+        *reply == Reply::ok() || self.is_ambient && needs_none
     }
 
     /// Logs in on a connection that is new.
@@ -47,7 +68,7 @@ impl Login {
         let mut buffer = BytesMut::new();
         loop {
             match decode_reply(&mut buffer).map_err(io::Error::other)? {
-                Some(reply) if reply == Reply::ok() => return Ok(()),
+                Some(reply) if self.is_accepted(&reply) => return Ok(()),
                 Some(_) => return Err(io::ErrorKind::PermissionDenied.into()),
                 None => {}
             }
@@ -62,12 +83,4 @@ impl Login {
         let user = self.user.as_deref();
         ["AUTH"].into_iter().chain(user).chain([&self.password[..]]).collect()
     }
-}
-
-/// The first line of a file.
-fn read(path: &Path) -> Result<String, Trouble> {
-    let text = fs::read_to_string(path).map_err(|error| {
-        Trouble::new(format!("{} cannot be read: {error}; name another file", path.display()))
-    })?;
-    Ok(text.lines().next().unwrap_or_default().to_owned())
 }
