@@ -275,13 +275,14 @@ fn close(stream: &TcpStream) {
 
 /// The life of a connection.
 fn carry(
-    place: SocketAddr,
+    place: Option<SocketAddr>,
     (user, conn): (usize, ConnId),
     login: Option<Login>,
     outbox: &Sender<Arrival>,
 ) {
     let tell = |what| outbox.send(Arrival { user, conn, what }).is_ok();
     let open = || -> std::io::Result<(TcpStream, TcpStream)> {
+        let place = place.ok_or(std::io::ErrorKind::ConnectionRefused)?;
         let mut stream = TcpStream::connect_timeout(&place, CONNECT_MAX)?;
         stream.set_nodelay(true)?;
         if let Some(login) = &login {

@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use hashslot_core::data::Reply;
+use hashslot_core::node::spec_of;
 use hashslot_core::words::{NodeId, Span};
 use hashslot_core::world::condition::Condition;
 use hashslot_core::world::step::{
@@ -20,6 +21,7 @@ use hashslot_core::world::{Level, Setup, Trace, World};
 
 use super::admin::Admin;
 use super::clients::{Clients, Noted};
+use super::guard::{self, Scope};
 use super::nodes::{NODES_CONF, Nodes, Options, Persistence, Verdict};
 use super::paths::packet_type;
 use super::{Names, Program, Standing, Target, Topology, Trouble, founding, judge, settings};
@@ -59,6 +61,7 @@ impl Cluster {
     pub fn on(target: &Target, setup: &Setup, mut options: Options) -> Result<Cluster, Trouble> {
         options.settings.splice(0..0, settings::of_a_setup(setup));
         options.sentinels = setup.sentinel_ports();
+        let is_confined = options.is_confined;
         let mut cluster = Cluster {
             clients: Clients::new(setup.patience, None),
             admin: Admin::default(),
@@ -72,6 +75,7 @@ impl Cluster {
             cluster.get_to_know(port)?;
         }
         founding::found(&mut cluster, setup)?;
+        cluster.names.is_confined = is_confined;
         Ok(cluster)
     }
 
@@ -169,7 +173,38 @@ impl Cluster {
         (self.clients.take_notes(), verdict)
     }
 
+    fn confine(&mut self, step: &Step) -> Verdict {
+        // A lesson may show the reply to a misspelled command.
+        if let Step::Command { args, .. } = step
+            && spec_of(args).is_none()
+            && args.first().is_some_and(|name| self.is_unknown(&String::from_utf8_lossy(name)))
+        {
+            return Ok(());
+        }
+        let scope = Scope {
+            is_node: &|port| self.nodes.standing(port).is_some(),
+            ip_of: &|port| self.nodes.place(port).map(|place| *place.ip()),
+            has_sentinels: self.setup().sentinels > 0,
+        };
+        guard::check(step, &scope).map_err(|why| {
+            Trouble::new(format!("{why}; if you trust this lesson, add --allow-outside"))
+        })
+    }
+
+    /// Whether every node says that it has no such command.
+    fn is_unknown(&mut self, name: &str) -> bool {
+        self.nodes.ports().into_iter().all(|port| {
+            let Some(Reply::Array(found)) = self.ask_node(port, &["COMMAND", "INFO", name]) else {
+                return false;
+            };
+            matches!(found[..], [Reply::Null | Reply::NullArray])
+        })
+    }
+
     fn follow(&mut self, step: &Step) -> Verdict {
+        if self.names.is_confined {
+            self.confine(step)?;
+        }
         match step {
             Step::Command { client, args, .. } => self.command(client, args),
             Step::Client { name, kind, via } => {

@@ -18,11 +18,13 @@
 //!   message, on both.
 //! - [`clean()`] removes what earlier runs have left behind, which `owner` tells from what is in
 //!   use.
-//! - `call` is a plain connection, `topology` reads CLUSTER NODES, `endpoint` reads where a node
+//! - `guard` limits what a lesson may make a real server do. `address` reads what a user names.
+//! - `call` is a connection, `topology` reads CLUSTER NODES, `endpoint` reads where a node
 //!   is, `log` reads a log.
 //!
 //! [`Step`]: hashslot_core::world::step::Step
 
+mod address;
 mod admin;
 mod call;
 mod clean;
@@ -35,6 +37,7 @@ mod firewall;
 mod folder;
 mod founding;
 mod ground;
+mod guard;
 mod judge;
 mod lesson;
 mod log;
@@ -55,12 +58,13 @@ mod tongue;
 mod topology;
 mod trouble;
 
+pub use address::Address;
 pub use call::{Answer, Connection};
 pub use clean::clean;
 pub use clients::Noted;
 pub use cluster::Cluster;
 pub use endpoint::{Endpoint, look_up};
-pub use existing::{Captured, Existing, Fault, Login, Member, connect};
+pub use existing::{Captured, Existing, Fault, Login, Member, connect, log_in};
 pub use lesson::play;
 pub use log::{LogLine, Stamp};
 pub use names::Names;

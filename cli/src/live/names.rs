@@ -21,6 +21,8 @@ pub struct Names {
     /// Real ids and what the script calls them.
     to_script: BTreeMap<NodeId, NodeId>,
     to_real: BTreeMap<NodeId, NodeId>,
+    /// Whether an address without a node is unreachable.
+    pub(super) is_confined: bool,
 }
 
 /// The address of every node in a script.
@@ -41,8 +43,12 @@ impl Names {
 
     /// The real place of an address of the script; itself if no node is there.
     pub fn real_place(&self, of: SocketAddrV4) -> SocketAddrV4 {
+        self.door_at(of).unwrap_or(of)
+    }
+
+    pub(super) fn door_at(&self, of: SocketAddrV4) -> Option<SocketAddrV4> {
         let door = Port::new(of.port()).and_then(|port| self.doors.get(&port));
-        door.filter(|_| *of.ip() == Ipv4Addr::LOCALHOST).copied().unwrap_or(of)
+        door.filter(|_| *of.ip() == Ipv4Addr::LOCALHOST).copied()
     }
 
     /// A call with real addresses and ids.

@@ -41,12 +41,15 @@ pub struct Options {
     pub afterwards: Afterwards,
     /// The ports of the nodes that start as Sentinels.
     pub sentinels: std::ops::Range<u16>,
+    /// Whether steps are refused that could make a node or a client reach outside of the run.
+    pub is_confined: bool,
 }
 
 impl Default for Options {
     /// Nodes that keep their keys and leave nothing behind.
     fn default() -> Options {
         Options {
+            is_confined: false,
             persistence: Persistence::Keep,
             settings: Vec::new(),
             afterwards: Afterwards::Remove,

@@ -9,8 +9,8 @@ use super::Names;
 
 /// What is said to nodes goes in through this, and what they say comes out of it.
 pub trait Tongue {
-    /// The real place of an address of the lesson.
-    fn real_place(&self, of: SocketAddrV4) -> SocketAddr;
+    /// The real place of an address of the lesson; `None` if no client may connect to it.
+    fn real_place(&self, of: SocketAddrV4) -> Option<SocketAddr>;
     /// A call as it is sent.
     fn call_to_real(&self, args: &[Bytes]) -> Vec<Bytes>;
     /// A reply as the lesson would have it.
@@ -18,8 +18,9 @@ pub trait Tongue {
 }
 
 impl Tongue for Names {
-    fn real_place(&self, of: SocketAddrV4) -> SocketAddr {
-        Names::real_place(self, of).into()
+    fn real_place(&self, of: SocketAddrV4) -> Option<SocketAddr> {
+        let door = self.door_at(of).or((!self.is_confined).then_some(of));
+        door.map(SocketAddr::from)
     }
 
     fn call_to_real(&self, args: &[Bytes]) -> Vec<Bytes> {

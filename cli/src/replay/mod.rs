@@ -31,8 +31,8 @@ Examples:
   hashslot replay 8 --on docker                      in containers of a Docker engine
   hashslot replay my-lesson.md --report json
   hashslot replay docs/lessons/en --fast --report html --output report.html
-  hashslot replay 3 --on 10.0.0.5:6379               on a cluster that exists
-  hashslot replay 9 --on 10.0.0.5:6379 --allow-faults failover
+  hashslot replay 3 --on redis.example:6379          on a cluster that exists
+  hashslot replay 9 --on redis.example:6379 --allow-faults failover
 
 The lesson runs once on a real cluster, and with many seeds on simulated ones. If the real cluster
 does something that no simulated one does, this is a difference. The report shows the first one from
@@ -71,6 +71,9 @@ pub struct ReplayArgs {
     /// Leave the nodes running at the end, until `hashslot clean`; not on HOST:PORT
     #[arg(long)]
     keep: bool,
+    /// Let the lesson send any command to the nodes, and name any address; not on HOST:PORT
+    #[arg(long)]
+    allow_outside: bool,
     /// On HOST:PORT: changes of the cluster that the lesson may make: failover, slots, membership,
     /// pause
     #[arg(long, value_name = "KIND", value_delimiter = ',')]
@@ -135,6 +138,7 @@ fn refuse_what_has_no_effect(args: &ReplayArgs) -> Result<(), Failure> {
     let options = [
         (args.fast && is_existing, "--fast", own),
         (args.keep && is_existing, "--keep", own),
+        (args.allow_outside && is_existing, "--allow-outside", own),
         (!args.allow_faults.is_empty() && !is_existing, "--allow-faults", existing),
         (args.password_file.is_some() && !is_existing, "--password-file", existing),
         (args.image.is_some() && !is_docker, "--image", "containers, --on docker"),

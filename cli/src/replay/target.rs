@@ -7,7 +7,7 @@ use std::thread;
 use hashslot::compare::{Against, Pace, Plan, Report, Stopped, compare, lines_of, simulate_all};
 use hashslot::live::docker::{DEFAULT_IMAGE, Docker, leave_first_interrupt};
 use hashslot::live::{
-    Afterwards, Captured, Cluster, Endpoint, Existing, Login, Options, Program, Target, TargetKind,
+    Address, Afterwards, Captured, Cluster, Existing, Login, Options, Program, Target, TargetKind,
     Trouble, look_up, stop,
 };
 use hashslot_core::lab::{SHELF, setup_of};
@@ -19,6 +19,7 @@ use hashslot_core::world::World;
 use super::{Progress, ReplayArgs};
 use crate::errln;
 use crate::failure::Failure;
+use crate::terminal::without_credentials;
 
 /// What may play a lesson.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,7 +36,7 @@ impl std::str::FromStr for On {
     fn from_str(text: &str) -> Result<On, String> {
         match text.parse() {
             Ok(kind) => Ok(On::Stage(kind)),
-            Err(_) if text.contains(':') => Ok(On::Existing(text.to_owned())),
+            Err(_) if text.contains([':', '@']) => Ok(On::Existing(text.to_owned())),
             Err(error) => Err(format!("{error}, or HOST:PORT of a node of a cluster")),
         }
     }
@@ -45,7 +46,7 @@ impl std::fmt::Display for On {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             On::Stage(kind) => kind.fmt(f),
-            On::Existing(place) => f.write_str(place),
+            On::Existing(place) => f.write_str(&without_credentials(place)),
         }
     }
 }
@@ -79,6 +80,7 @@ pub fn replay(
     args: &ReplayArgs,
     progress: &mut Progress,
 ) -> Result<Report, Failure> {
+    crate::lessons::refuse_config(lesson)?;
     match &args.on {
         On::Stage(kind) => on_stage(lesson, *kind, pace, args, progress),
         On::Existing(place) => on_existing(lesson, place, args, progress),
@@ -100,7 +102,7 @@ fn on_stage(
         }
     };
     let setup = pace.stage(setup_of(&lesson.front));
-    let mut options = Options::default();
+    let mut options = Options { is_confined: !args.allow_outside, ..Options::default() };
     if args.keep {
         options.afterwards = Afterwards::Leave;
     }
@@ -161,8 +163,9 @@ fn on_existing(
         return Err(Failure::usage(hint));
     }
     let pace = Pace::as_written(lesson.front.cluster.node_timeout);
-    let login = Login::find(args.password_file.as_deref()).map_err(unable)?;
-    let captured = Captured::of(resolve(place)?, login.as_ref()).map_err(unable)?;
+    let address: Address = place.parse().map_err(unable)?;
+    let login = Login::of(args.password_file.as_deref(), &address).map_err(unable)?;
+    let captured = Captured::of(resolve(&address)?, login.as_ref()).map_err(unable)?;
     captured.must_have(&lesson.front.cluster).map_err(unable)?;
     let setup = setup_of(&lesson.front);
     let twin = captured.twin(setup.clone()).ok_or_else(|| {
@@ -204,16 +207,13 @@ fn twin_epoch(twin: &World) -> Option<u64> {
     twin.servers().map(|(_, _, server)| server.node.current_epoch()).max()
 }
 
-/// The address of a host and port.
-fn resolve(place: &str) -> Result<SocketAddr, Failure> {
-    let unknown = |why: &str| {
-        Failure::usage(format!("{place} is not the address of a node: {why}; write HOST:PORT"))
-    };
-    let endpoint = Endpoint::parse(place).ok_or_else(|| unknown("it has no port"))?;
-    if endpoint.host.is_empty() {
-        return Err(unknown("it has no host"));
+fn resolve(address: &Address) -> Result<SocketAddr, Failure> {
+    if address.is_tls {
+        return Err(Failure::usage("a lesson cannot be played over TLS: name a port without TLS"));
     }
-    look_up(&endpoint.host, endpoint.port).map_err(|error| unknown(&error.to_string()))
+    look_up(&address.host, address.port).map_err(|error| {
+        Failure::usage(format!("{address} is not the address of a node: {error}; write HOST:PORT"))
+    })
 }
 
 /// A warning, if what is there is not of the version that is simulated.
@@ -254,6 +254,7 @@ fn again(lesson: &Lesson, args: &ReplayArgs) -> String {
     let shelved = SHELF.iter().find(|shelved| shelved.file == lesson.file);
     let name = shelved.map_or(&lesson.file[..], |shelved| shelved.id);
     let fast = if args.fast { " --fast" } else { "" };
+    let outside = if args.allow_outside { " --allow-outside" } else { "" };
     let allowed: Vec<&str> = args.allow_faults.iter().map(|fault| fault.name()).collect();
     let allowed = match allowed.is_empty() {
         true => String::new(),
@@ -264,5 +265,5 @@ fn again(lesson: &Lesson, args: &ReplayArgs) -> String {
         None => String::new(),
     };
     let name = quote_arg(name.as_bytes());
-    format!("hashslot replay {name} --on {}{image}{fast}{allowed}", args.on)
+    format!("hashslot replay {name} --on {}{image}{fast}{allowed}{outside}", args.on)
 }

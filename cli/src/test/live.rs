@@ -11,6 +11,7 @@ use crate::failure::Failure;
 pub fn play_on(
     target: &str,
     image: Option<&str>,
+    allows_outside: bool,
     lesson: &Arc<Lesson>,
 ) -> Result<Vec<Finding>, Failure> {
     use hashslot::live::docker::{DEFAULT_IMAGE, Docker};
@@ -19,6 +20,7 @@ pub fn play_on(
     use hashslot_core::node::Version;
 
     let cannot = |trouble: hashslot::live::Trouble| Failure::usage(trouble.to_string());
+    crate::lessons::refuse_config(lesson)?;
     let version = lesson.front.version;
     let target = match target.parse().map_err(cannot)? {
         TargetKind::Processes => Target::Processes(Program::find(version).map_err(cannot)?),
@@ -33,13 +35,18 @@ pub fn play_on(
         }
     };
     let setup = setup_of(&lesson.front);
-    let options = Options::default();
+    let options = Options { is_confined: !allows_outside, ..Options::default() };
     let mut cluster = Cluster::on(&target, &setup, options).map_err(cannot)?;
     Ok(play(Arc::clone(lesson), &mut cluster, |_, _, _| {}))
 }
 
 /// Real nodes are driven by signals, which only Unix has.
 #[cfg(not(unix))]
-pub fn play_on(_: &str, _: Option<&str>, _: &Arc<Lesson>) -> Result<Vec<Finding>, Failure> {
+pub fn play_on(
+    _: &str,
+    _: Option<&str>,
+    _: bool,
+    _: &Arc<Lesson>,
+) -> Result<Vec<Finding>, Failure> {
     Err(Failure::usage("real nodes work on Unix only: use --on simulator"))
 }

@@ -28,7 +28,7 @@ use hashslot_core::world::client::PATIENCE;
 use hashslot_core::world::condition::Condition;
 use hashslot_core::world::step::{ClientKind, ClientName, Line, Port, Step};
 
-pub use capture::{Captured, Member, connect};
+pub use capture::{Captured, Member, connect, log_in};
 use keys::Keys;
 pub use login::Login;
 pub use permit::Fault;
@@ -36,6 +36,7 @@ use tongue::Translator;
 
 use super::call::Connection;
 use super::clients::{Clients, Noted};
+use super::guard::{self, Scope};
 use super::judge::{Witness, wait_for};
 use super::tongue::Tongue;
 use super::{Endpoint, LogLine, Trouble};
@@ -72,6 +73,9 @@ impl Existing {
             let here = |trouble: Trouble| Trouble::new(format!("line {number}: {line}: {trouble}"));
             permit::check(line, allowed).map_err(here)?;
             let Line::Step(step) = line else { continue };
+            let is_node = |port| captured.members.iter().any(|member| member.port == port);
+            let scope = Scope { is_node: &is_node, ip_of: &|_| None, has_sentinels: false };
+            guard::check(step, &scope).map_err(|why| here(Trouble::new(why)))?;
             let step = namesakes.with_ids(step).map_err(|hint| here(Trouble::new(hint)))?;
             let Step::Command { args, .. } = &*step else { continue };
             for key in keys_of(args) {

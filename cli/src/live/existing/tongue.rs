@@ -201,8 +201,8 @@ impl Translator {
 }
 
 impl Tongue for Translator {
-    fn real_place(&self, of: SocketAddrV4) -> SocketAddr {
-        Port::new(of.port()).and_then(|port| self.place(port)).unwrap_or(of.into())
+    fn real_place(&self, of: SocketAddrV4) -> Option<SocketAddr> {
+        Some(Port::new(of.port()).and_then(|port| self.place(port)).unwrap_or(of.into()))
     }
 
     fn call_to_real(&self, args: &[Bytes]) -> Vec<Bytes> {

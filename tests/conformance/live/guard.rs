@@ -1,0 +1,65 @@
+//! A stranger's lesson makes no real node, and no client, connect to a mock on loopback.
+
+use std::fs;
+use std::io::ErrorKind;
+use std::net::TcpListener;
+use std::process::Command;
+
+use hashslot_tests::binary;
+use hashslot_tests::live::program;
+
+const CLUSTER: &str = "cluster: { masters: 3, node-timeout: 2s }";
+const SENTINEL: &str = "sentinel: { replicas: 1, sentinels: 1, down-after: 2s }";
+
+/// Each way to name an address, with the nodes that it needs. `PORT` is the mock's port.
+const ATTEMPTS: [(&str, &str); 11] = [
+    (CLUSTER, "7001> MIGRATE 127.0.0.1 PORT user:1 0 1000"),
+    (CLUSTER, "7001> EVAL \"redis.call('MIGRATE','127.0.0.1',PORT,KEYS[1],0,1000)\" 1 user:1"),
+    (CLUSTER, "7001> CLUSTER MEET 127.0.0.1 7000 PORT"),
+    (CLUSTER, "7001> CLUSTER MEET 127.0.0.1 PORT PORT"),
+    (CLUSTER, "7001> CONFIG SET cluster-announce-ip 127.0.0.1 cluster-announce-bus-port PORT"),
+    (CLUSTER, "$ config 7001 cluster-announce-ip 127.0.0.1"),
+    (CLUSTER, "> EVAL \"return redis.error_reply('MOVED 1 127.0.0.1:PORT')\" 0"),
+    (SENTINEL, "7001> REPLICAOF 127.0.0.1 PORT"),
+    (SENTINEL, "7001> CONFIG SET replica-announce-ip 127.0.0.1 replica-announce-port PORT"),
+    (SENTINEL, "7002> SENTINEL MONITOR other 127.0.0.1 PORT 1"),
+    (SENTINEL, "7000> PUBLISH __sentinel__:hello 127.0.0.1,PORT,ID,0,mymaster,127.0.0.1,7000,0"),
+];
+
+/// Plays these steps on processes; what was printed, and whether the mock was connected to.
+fn play(nodes: &str, steps: &[&str], options: &[&str]) -> (String, bool) {
+    let (folder, mock) = (tempfile::tempdir().unwrap(), TcpListener::bind("127.0.0.1:0").unwrap());
+    mock.set_nonblocking(true).unwrap();
+    let steps = steps.join("\nnever printed\n").replace(",ID,", &format!(",{},", "a".repeat(40)));
+    let steps = steps.replace("PORT", &mock.local_addr().unwrap().port().to_string());
+    let source = format!(
+        "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 1\nmisconception: M\n\
+         {nodes}\n---\n\n```lab\n7001> SET user:1 a\n...\n{steps}\nnever printed\n$ run 3s\n```\n"
+    );
+    let path = folder.path().join("a.md");
+    fs::write(&path, source).unwrap();
+    let mut command = Command::new(binary());
+    command.args(["test", "--on", "processes"]).args(options).arg(path);
+    let said = String::from_utf8(command.output().unwrap().stderr).unwrap();
+    (said, !mock.accept().is_err_and(|error| error.kind() == ErrorKind::WouldBlock))
+}
+
+#[test]
+fn a_lesson_reaches_nothing_but_the_nodes_of_its_run() {
+    let Some(_) = program() else { return };
+    for nodes in [CLUSTER, SENTINEL] {
+        let steps: Vec<&str> = ATTEMPTS.iter().filter(|it| it.0 == nodes).map(|it| it.1).collect();
+        let (said, is_reached) = play(nodes, &steps, &[]);
+        assert!(!is_reached, "{said}");
+        // The client's redirect is no refused step, but a refused connection.
+        let refused = steps.iter().filter(|step| !step.contains("MOVED")).count();
+        assert_eq!(said.matches("add --allow-outside").count(), refused, "{said}");
+    }
+}
+
+#[test]
+fn the_flag_lets_a_trusted_lesson_reach_the_mock() {
+    let Some(_) = program() else { return };
+    let (said, is_reached) = play(CLUSTER, &[ATTEMPTS[0].1], &["--allow-outside"]);
+    assert!(is_reached, "{said}");
+}
