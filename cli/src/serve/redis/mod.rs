@@ -23,6 +23,7 @@ mod limits;
 mod mailbox;
 mod peer;
 mod record;
+mod redact;
 mod settings;
 mod start;
 pub mod status;
