@@ -1,15 +1,17 @@
-//! The files of a class: each named alone, or all in a folder, as a learning platform hands them
-//! out.
+//! The submissions of a class: single files, a folder, or the ZIP file of a learning platform.
 
-use std::fs;
-use std::path::Path;
+use std::collections::BTreeSet;
+use std::fs::{self, File};
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
 
 use hashslot_core::lab::LINK_LEAD;
 use hashslot_core::words::Document;
+use zip::{CompressionMethod, ZipArchive};
 
 use crate::errln;
 use crate::failure::Failure;
-use crate::terminal::harmless;
+use crate::file::shown;
 
 /// Platforms put each student's file into a folder of its own; deeper than this, nothing is found.
 const DEPTH_MAX: usize = 4;
@@ -17,86 +19,143 @@ const DEPTH_MAX: usize = 4;
 const SAVED_AS: &str = "hashslot.lab";
 /// No lab that a person saves is larger.
 const BYTES_MAX: u64 = 8 << 20;
+/// Beside the submissions, these are the teacher's own files.
+const TEACHERS: [&str; 5] = ["csv", "json", "jsonl", "md", "xlsx"];
 
-/// A saved lab, not yet played.
+/// A submission, not yet played.
 pub struct Found {
     /// The name of the file; in a folder, with the folders below it.
     pub student: String,
-    /// What is in it, or why it cannot be read.
+    /// The saved lab, or why the file is none.
     pub text: Result<String, String>,
 }
 
-/// The labs of a file or of a folder. What else is in a folder is skipped, and named.
+/// A file by its path within the folder or archive, and its lab.
+type Entry = (PathBuf, Result<String, String>);
+
+/// The submissions in a file, a folder or a ZIP file.
 pub fn find(path: &Path) -> Result<Vec<Found>, Failure> {
-    let shown = harmless(&path.display().to_string());
-    if path.is_file() {
-        let text = read(path).and_then(|text| match is_lab(&text) {
-            true => Ok(text),
-            false => Err("this is not a file that was saved with Share on the page".to_owned()),
-        });
-        return Ok(vec![Found { student: name_of(path, path.parent()), text }]);
+    let unreadable = |error| Failure::usage(format!("{} cannot be read: {error}", shown(path)));
+    let mut entries = Vec::new();
+    if has_extension(path, &["zip"]) && path.is_file() {
+        entries = unzip(path).map_err(unreadable)?;
+    } else if path.is_file() {
+        let name = Path::new(path.file_name().unwrap_or_default());
+        return Ok(vec![Found { student: name_of(name), text: read(path) }]);
+    } else {
+        walk(path, Path::new(""), &mut entries).map_err(unreadable)?;
     }
-    let mut files = Vec::new();
-    collect(path, DEPTH_MAX, &mut files)
-        .map_err(|error| Failure::usage(format!("{shown} cannot be read: {error}")))?;
-    files.sort();
-    let mut found = Vec::new();
-    for file in files {
-        let (student, text) = (name_of(&file, Some(path)), read(&file));
-        match &text {
-            Ok(text) if !is_lab(text) => errln!("skipped  {student}: it is not a saved lab"),
-            Ok(_) | Err(_) => found.push(Found { student, text }),
+    entries.retain(|(name, _)| !is_system_file(name));
+    entries.sort_by(|a, b| a.0.cmp(&b.0));
+    let with_lab: BTreeSet<PathBuf> =
+        entries.iter().filter(|it| it.1.is_ok()).map(|it| owner(&it.0)).collect();
+    if with_lab.is_empty() {
+        return Err(Failure::usage(format!(
+            "no saved lab is in {}: students save one with Share, Save as a file",
+            shown(path)
+        )));
+    }
+    let has_lab = |name: &Path| owner(name).ancestors().any(|it| with_lab.contains(it));
+    entries.retain(|(name, text)| {
+        let is_readme = name.file_stem().is_some_and(|it| it.eq_ignore_ascii_case("readme"));
+        let is_teachers = is_readme || has_extension(name, &TEACHERS);
+        let is_extra = is_teachers && name.parent() == Some(Path::new(""))
+            || has_lab(name) && !has_extension(name, &["lab"]);
+        let is_skipped = text.is_err() && is_extra;
+        if is_skipped {
+            errln!("skipped  {}: it is not a saved lab", shown(name));
         }
-    }
-    match found.is_empty() {
-        true => Err(Failure::usage(format!(
-            "no saved lab is in {shown}: students save one with Share, Save as a file"
-        ))),
-        false => Ok(found),
-    }
+        !is_skipped
+    });
+    Ok(entries.into_iter().map(|(name, text)| Found { student: name_of(&name), text }).collect())
 }
 
-fn collect(
-    folder: &Path,
-    depth: usize,
-    files: &mut Vec<std::path::PathBuf>,
-) -> std::io::Result<()> {
-    for entry in fs::read_dir(folder)? {
+fn walk(root: &Path, folder: &Path, entries: &mut Vec<Entry>) -> io::Result<()> {
+    for entry in fs::read_dir(root.join(folder))? {
         let entry = entry?;
-        // A link may lead in a circle.
-        let kind = entry.file_type()?;
-        if kind.is_dir() && depth > 0 {
-            collect(&entry.path(), depth - 1, files)?;
+        // Links are not followed: they may lead in a circle.
+        let (kind, name) = (entry.file_type()?, folder.join(entry.file_name()));
+        if kind.is_dir() && folder.components().count() < DEPTH_MAX {
+            walk(root, &name, entries)?;
         } else if kind.is_file() {
-            files.push(entry.path());
+            entries.push((name, read(&entry.path())));
         }
     }
     Ok(())
 }
 
-fn is_lab(text: &str) -> bool {
-    text.trim_start().starts_with(LINK_LEAD)
+fn unzip(path: &Path) -> io::Result<Vec<Entry>> {
+    let mut archive = ZipArchive::new(io::BufReader::new(File::open(path)?))?;
+    let mut entries = Vec::new();
+    for index in 0..archive.len() {
+        let entry = archive.by_index_raw(index)?;
+        if entry.is_dir() {
+            continue;
+        }
+        let name = PathBuf::from(entry.name()?.replace('\\', "/"));
+        let (method, is_encrypted) = (entry.compression(), entry.encrypted());
+        let packed = limited(entry)?;
+        let bytes = match method {
+            _ if is_encrypted => None,
+            CompressionMethod::STORE => Some(packed),
+            CompressionMethod::DEFLATE => {
+                // A longer or damaged entry is judged by its beginning.
+                let most = BYTES_MAX as usize + 1;
+                let bytes = miniz_oxide::inflate::decompress_to_vec_with_limit(&packed, most);
+                Some(bytes.unwrap_or_else(|error| error.output))
+            }
+            _ => None,
+        };
+        let unknown = || "it is encrypted, or packed in a rare way: unpack the ZIP file".to_owned();
+        entries.push((name, bytes.ok_or_else(unknown).and_then(|bytes| lab(&bytes))));
+    }
+    Ok(entries)
+}
+
+fn limited(reader: impl Read) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    reader.take(BYTES_MAX + 1).read_to_end(&mut bytes).map(|_| bytes)
 }
 
 fn read(path: &Path) -> Result<String, String> {
-    let unreadable = |why: String| format!("it cannot be read: {why}");
-    let length = fs::metadata(path).map_err(|error| unreadable(error.to_string()))?.len();
-    if length > BYTES_MAX {
-        return Err(format!("it has {} MB, and a saved lab has at most 8", length >> 20));
-    }
-    let bytes = fs::read(path).map_err(|error| unreadable(error.to_string()))?;
-    let document = Document::read(&bytes).map_err(|why| unreadable(why.to_string()))?;
-    Ok(document.text.into_owned())
+    let bytes = File::open(path).and_then(limited);
+    lab(&bytes.map_err(|error| format!("it cannot be read: {error}"))?)
 }
 
-/// The name of a file without its end, seen from a folder. A file that has the name that the page
-/// gave it is called like its own folder.
-fn name_of(path: &Path, from: Option<&Path>) -> String {
-    let inner = from.and_then(|from| path.strip_prefix(from).ok()).unwrap_or(path);
-    let own = inner.parent().filter(|folder| !folder.as_os_str().is_empty());
-    let name = match own {
-        Some(folder) if inner.file_name().is_some_and(|name| name == SAVED_AS) => folder.to_owned(),
-        _ => inner.with_extension(""),
-    };
-    harmless(&name.display().to_string())
+fn lab(bytes: &[u8]) -> Result<String, String> {
+    let text = Document::read(bytes).ok().map(|document| document.text);
+    match text.filter(|text| text.trim_start().starts_with(LINK_LEAD)) {
+        Some(_) if bytes.len() as u64 > BYTES_MAX => {
+            Err("it has more than the 8 MB of the largest saved lab".to_owned())
+        }
+        Some(text) => Ok(text.into_owned()),
+        None if bytes.starts_with(b"%PDF") => {
+            Err("this is a PDF, and not a file that was saved with Share on the page".to_owned())
+        }
+        None => Err("this is not a file that was saved with Share on the page".to_owned()),
+    }
+}
+
+fn has_extension(path: &Path, extensions: &[&str]) -> bool {
+    path.extension().is_some_and(|own| extensions.iter().any(|it| own.eq_ignore_ascii_case(it)))
+}
+
+/// What macOS and Windows add to folders and archives.
+fn is_system_file(path: &Path) -> bool {
+    path.iter().map(|part| part.to_string_lossy().to_lowercase()).any(|part| {
+        part.starts_with('.') || ["__macosx", "thumbs.db", "desktop.ini"].contains(&&*part)
+    })
+}
+
+/// What two files of one student have in common: the folder of [`SAVED_AS`], or else the stem.
+fn owner(path: &Path) -> PathBuf {
+    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
+    match folder {
+        Some(folder) if path.file_name().is_some_and(|name| name == SAVED_AS) => folder.to_owned(),
+        _ => path.with_extension(""),
+    }
+}
+
+fn name_of(path: &Path) -> String {
+    shown(&owner(path))
 }

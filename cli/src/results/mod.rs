@@ -19,6 +19,7 @@ pub use table::cell;
 const EXAMPLES: &str = "\
 Examples:
   hashslot results monday               all files in a folder, and in its folders
+  hashslot results submissions.zip      as a learning platform hands them out
   hashslot results ann.lab bob.lab
   hashslot results monday --csv > monday.csv
   hashslot results monday --json        for programs, one JSON object per line
@@ -34,7 +35,7 @@ Exit codes:
 #[derive(Debug, Parser)]
 #[command(after_help = EXAMPLES)]
 pub struct ResultsArgs {
-    /// Files that were saved on the page, or folders with such files
+    /// Files that were saved on the page, or folders or ZIP files with such files
     #[arg(required = true, value_name = "FILES", value_hint = ValueHint::AnyPath)]
     files: Vec<PathBuf>,
     /// Print a table for a spreadsheet

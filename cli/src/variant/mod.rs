@@ -1,6 +1,8 @@
 //! `hashslot variant LESSON --student NAME`: the lesson as this student gets it, so that neighbours
 //! have other answers.
 
+mod roster;
+
 use std::collections::BTreeSet;
 use std::ffi::{OsStr, OsString};
 use std::fs::{self};
@@ -8,11 +10,10 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Parser, ValueHint};
-use hashslot::course::Folder;
+use hashslot::course::{Folder, without_notes};
 use hashslot_core::lesson::{Lesson, render_all};
 use hashslot_core::study::link_to;
 use hashslot_core::view::counted;
-use hashslot_core::words::Document;
 
 use crate::failure::Failure;
 use crate::file::{self, Mode};
@@ -20,6 +21,7 @@ use crate::lessons::{self, LessonParser};
 use crate::output;
 use crate::results::cell;
 use crate::terminal::{Terminal, harmless};
+use roster::Student;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -44,7 +46,7 @@ pub struct VariantArgs {
     /// The name or number of a student; may be given several times
     #[arg(long, value_name = "NAME", group = "who")]
     student: Vec<String>,
-    /// A text file with one student in each line
+    /// A text file with one student in each line, or a table (CSV) with a header row
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath, group = "who")]
     students: Option<PathBuf>,
     /// Write a file NAME.md for each student into this folder
@@ -58,13 +60,17 @@ pub struct VariantArgs {
 pub fn run(args: &VariantArgs) -> Result<(), Failure> {
     let lesson = read(&args.lesson)?;
     let students = students(args)?;
+    let text_for = |student: &Student| without_notes(&lesson.variant_for(&student.name));
     let mut out = output::stdout();
     match (&args.out, &args.link, students.as_slice()) {
         (Some(folder), ..) => {
+            for student in &students {
+                file::check(&path_of(folder, &student.name)?, Mode::New)?;
+            }
             let mut versions = BTreeSet::new();
             for student in &students {
-                let text = lesson.variant_for(student);
-                let path = write(folder, student, &text)?;
+                let text = text_for(student);
+                let path = write(folder, &student.name, &text)?;
                 writeln!(out, "wrote  {}", harmless(&path.display().to_string()))?;
                 versions.insert(text);
             }
@@ -74,13 +80,18 @@ pub fn run(args: &VariantArgs) -> Result<(), Failure> {
         }
         (_, Some(address), _) => {
             let address = page_of(address)?;
-            write!(out, "\u{feff}student,link\r\n")?;
+            let has_more = students.iter().any(|it| !it.id.is_empty() || !it.email.is_empty());
+            write!(out, "\u{feff}student,link{}\r\n", if has_more { ",id,email" } else { "" })?;
             for student in &students {
-                let link = link(&lesson.file, lesson.variant_for(student))?;
-                write!(out, "{},{address}#{link}\r\n", cell(student))?;
+                let link = link(&lesson.file, text_for(student))?;
+                write!(out, "{},{address}#{link}", cell(&student.name))?;
+                if has_more {
+                    write!(out, ",{},{}", cell(&student.id), cell(&student.email))?;
+                }
+                write!(out, "\r\n")?;
             }
         }
-        (.., [student]) => write!(out, "{}", lesson.variant_for(student))?,
+        (.., [student]) => write!(out, "{}", text_for(student))?,
         _ => {
             let said = "these are several texts: name a folder for them with --out";
             return Err(Failure::usage(said));
@@ -105,36 +116,35 @@ fn read(name: &OsStr) -> Result<Lesson, Failure> {
     })
 }
 
-/// All names, each once.
-fn students(args: &VariantArgs) -> Result<Vec<String>, Failure> {
-    let mut listed = String::new();
+/// All students, each with a name of their own.
+fn students(args: &VariantArgs) -> Result<Vec<Student>, Failure> {
+    let mut listed = Vec::new();
     if let Some(path) = &args.students {
-        let shown = harmless(&path.display().to_string());
-        let unreadable = |why: String| Failure::usage(format!("{shown} cannot be read: {why}"));
-        let bytes = fs::read(path).map_err(|error| unreadable(error.to_string()))?;
-        let document = Document::read(&bytes).map_err(|why| unreadable(why.to_string()))?;
-        listed = document.text.into_owned();
+        listed = roster::read(&file::read_text(path)?)
+            .map_err(|why| Failure::usage(format!("{}, {why}", file::shown(path))))?;
     }
-    let mut students: Vec<String> = Vec::new();
-    for name in args.student.iter().map(String::as_str).chain(listed.lines()) {
-        let name = name.trim();
-        if !name.is_empty() && !students.iter().any(|known| known == name) {
-            students.push(name.to_owned());
-        }
+    let mut students: Vec<Student> = Vec::new();
+    for student in args.student.iter().map(|name| Student::named(name)) {
+        let is_known = students.iter().chain(&listed).any(|known| known.name == student.name);
+        students.extend((!is_known && !student.name.is_empty()).then_some(student));
     }
+    students.extend(listed);
+    roster::make_unique(&mut students);
     match students.is_empty() {
         true => Err(Failure::usage("there are no students: write one name in each line")),
         false => Ok(students),
     }
 }
 
+fn path_of(folder: &Path, name: &str) -> Result<PathBuf, Failure> {
+    is_file_name(name).then(|| folder.join(format!("{name}.md"))).ok_or_else(|| {
+        Failure::usage(format!("`{}` cannot be the name of a file: change it", harmless(name)))
+    })
+}
+
 /// Writes a new file. What has its name already stays.
-pub fn write(folder: &Path, student: &str, text: &str) -> Result<PathBuf, Failure> {
-    if !is_file_name(student) {
-        let said = format!("`{}` cannot be the name of a file: change it", harmless(student));
-        return Err(Failure::usage(said));
-    }
-    let path = folder.join(format!("{student}.md"));
+pub fn write(folder: &Path, name: &str, text: &str) -> Result<PathBuf, Failure> {
+    let path = path_of(folder, name)?;
     fs::create_dir_all(folder).map_err(|error| {
         Failure::new(format!("{} cannot be written: {error}", file::shown(folder)))
     })?;
@@ -145,7 +155,7 @@ pub fn write(folder: &Path, student: &str, text: &str) -> Result<PathBuf, Failur
 /// On every system that a class may have.
 fn is_file_name(name: &str) -> bool {
     let is_bad = |c: char| c.is_control() || "/\\:*?\"<>|".contains(c);
-    !name.contains(is_bad) && !name.starts_with('.')
+    !name.contains(is_bad) && !name.starts_with('.') && name.len() <= 200
 }
 
 /// The address of a page, without what it shows.
