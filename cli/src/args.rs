@@ -1,6 +1,6 @@
 //! The command line: what can be said, and the help for it.
 
-use clap::{Parser, Subcommand};
+use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 #[cfg(unix)]
 use crate::capture::CaptureArgs;
@@ -30,27 +30,13 @@ use crate::variant::VariantArgs;
 const EXAMPLES: &str = "\
 Examples:
   hashslot                          open the lab in the browser
-  hashslot serve --no-open          serve it, and print its address
+  hashslot run 8                    play a lesson in the terminal
   hashslot new my-lesson.md         begin a lesson of your own
   hashslot serve my-lesson.md       look at your own lesson while you write it
   hashslot serve --redis            a cluster for real clients, on ports 7000 to 7005
   hashslot ctl do '$ kill 7001'     kill one of its nodes
-  hashslot run 8                    play a lesson in the terminal
-  hashslot test my-lesson.md        check every claim of a lesson
-  hashslot site lessons --out site  your lessons as a web site, with the lab inside
-  hashslot variant 3 --student ann  a lesson with the answers in another order
-  hashslot results monday           what your students have done
-  hashslot replay 8 --fast          the same lesson on real nodes, compared
-  hashslot check 10.0.0.5:7000      what is open on a cluster of your own?
-  hashslot capture 10.0.0.5:7000    a lesson that begins with your own cluster
-  hashslot export compose           the same cluster, for Docker Compose
-  hashslot explore                  how can a write get lost? find a short run
-  hashslot events 8 --as mermaid    a sequence diagram of lesson 8
-  hashslot odds found/stale-read.md when could it still have been prevented?
-  hashslot sweep replicas 0 1 2     what does a failure cost, on average?
-  hashslot shell                    a prompt on a simulated cluster
-  hashslot slot user:1234           which slot is a key in?
-  hashslot completion bash          a script that completes commands
+  hashslot check db.example:7000    what is open on a cluster of your own?
+  hashslot help variant             options and examples of one command
 
 Exit codes:
   0  done
@@ -69,6 +55,37 @@ pub struct Args {
     pub command: Option<Command>,
     #[command(flatten)]
     pub serve: ServeArgs,
+}
+
+/// The commands as `--help` lists them: by who needs them, the everyday ones first.
+const GROUPS: [(&str, &[&str]); 5] = [
+    ("Commands for learning", &["serve", "run", "shell", "slot"]),
+    ("Commands for teaching", &["new", "test", "site", "variant", "results", "editor"]),
+    ("Commands for your clients and clusters", &["ctl", "check", "capture", "replay", "export"]),
+    ("Commands for experiments", &["explore", "events", "odds", "sweep"]),
+    ("Commands for housekeeping", &["clean", "completion"]),
+];
+
+impl Args {
+    /// Reads the command line, or ends the process with help or an error.
+    pub fn read() -> Args {
+        let command = Args::command();
+        let (style, mut list) = (*command.get_styles().get_header(), String::new());
+        for (heading, names) in GROUPS {
+            list += &format!("{style}{heading}:{style:#}\n");
+            for found in names.iter().filter_map(|name| command.find_subcommand(name)) {
+                let about = found.get_about().map(ToString::to_string).unwrap_or_default();
+                list += &format!("  {:12}{about}\n", found.get_name());
+            }
+            list.push('\n');
+        }
+        let template = format!(
+            "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{list}\
+             {style}Options:{style:#}\n{{options}}{{after-help}}"
+        );
+        let matches = command.help_template(template).get_matches();
+        Args::from_arg_matches(&matches).unwrap_or_else(|error| error.exit())
+    }
 }
 
 #[derive(Debug, Subcommand)]
@@ -123,11 +140,18 @@ pub enum Command {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use clap::CommandFactory;
 
     #[test]
     fn the_command_line_is_consistent() {
         Args::command().debug_assert();
+    }
+
+    #[test]
+    fn every_command_is_in_one_group() {
+        for command in Args::command().get_subcommands() {
+            let groups = GROUPS.iter().filter(|(_, names)| names.contains(&command.get_name()));
+            assert_eq!(groups.count(), 1, "{}", command.get_name());
+        }
     }
 
     #[test]

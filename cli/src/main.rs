@@ -38,7 +38,6 @@ mod variant;
 use std::io::Write;
 use std::process::ExitCode;
 
-use clap::Parser;
 use hashslot::{course, errln, failure, file, lessons, output, overwritten};
 use hashslot::{profile, progress, serve, terminal};
 use hashslot_core::world::forming::{self, Forming};
@@ -56,7 +55,7 @@ static MEMORY: mimalloc::MiMalloc = mimalloc::MiMalloc;
 const USAGE: u8 = 2;
 
 fn main() -> ExitCode {
-    let args = Args::parse();
+    let args = Args::read();
     progress::start();
     forming::listen(|forming| match forming {
         Forming::Over => progress::set(""),

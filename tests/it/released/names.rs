@@ -30,7 +30,7 @@ fn words_of_help(command: &[&str], found: &mut BTreeSet<String>) {
         }
         if !line.starts_with(' ') {
             part = word;
-        } else if part == "Commands:" && word != "help" {
+        } else if part.starts_with("Commands") && word != "help" {
             commands.push(word.to_owned());
         } else if part == "Options:" && line.trim_start().starts_with("- ") {
             let value = line.split_whitespace().nth(1).unwrap().trim_end_matches(':');
