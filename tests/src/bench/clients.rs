@@ -11,8 +11,8 @@ const PAIRS: usize = 9;
 const SECONDS: &str = "3";
 /// As many calls redis-benchmark makes of each kind.
 const CALLS: &str = "150000";
-/// The key of its calls, as long as it is not told to choose at random.
-const KEY: &str = "key:__rand_int__";
+/// The hash tag of its keys.
+const TAG: &str = "bench";
 const CALLS_PIPELINED: &str = "1000000";
 
 /// The rows of this file; fewer where redis-py or Redis 7.0 is not installed.
@@ -31,8 +31,8 @@ pub fn measure() -> io::Result<Vec<Measure>> {
     for (name, kind, depth, calls, goal) in [
         ("redis-benchmark -t set -P 1, to real", "set", "1", CALLS, 0.7),
         ("redis-benchmark -t get -P 1, to real", "get", "1", CALLS, 0.7),
-        ("redis-benchmark -t set -P 16, to real", "set", "16", CALLS_PIPELINED, 0.5),
-        ("redis-benchmark -t get -P 16, to real", "get", "16", CALLS_PIPELINED, 0.5),
+        ("redis-benchmark -t set -P 16, to real", "set", "16", CALLS_PIPELINED, 0.7),
+        ("redis-benchmark -t get -P 16, to real", "get", "16", CALLS_PIPELINED, 0.7),
     ] {
         let run = |servers: &Servers| redis_benchmark(servers, kind, depth, calls);
         let ratio = ratio(&sides, run)?;
@@ -78,14 +78,16 @@ fn redis_py(servers: &Servers) -> io::Result<f64> {
     number(&mut command, |line| line.trim().parse().ok())
 }
 
-/// Of one kind of call, at the master that owns the key which redis-benchmark uses.
+/// Of one kind of call on 100,000 keys. A hash tag puts them on one master.
 pub(super) fn redis_benchmark(
     servers: &Servers,
     kind: &str,
     depth: &str,
     calls: &str,
 ) -> io::Result<f64> {
-    redis_benchmark_of(servers, KEY, &["-t", kind], depth, calls)
+    let key = format!("{{{TAG}}}:__rand_int__");
+    let call = ["-r", "100000", kind, &key, "xxx"];
+    redis_benchmark_of(servers, TAG, &call[..if kind == "set" { 5 } else { 4 }], depth, calls)
 }
 
 /// The same of what its last arguments say, at the master that owns this key.
