@@ -130,7 +130,7 @@ impl Layout {
             (clients.left, clients.right) = (left, right - 40.0);
         }
         let lane = match (needs.has_clients, needs.has_bar) {
-            (true, true) => eased(58.0, 112.0),
+            (true, true) => eased(58.0, 140.0),
             (true, false) => eased(44.0, 90.0),
             (false, _) => eased(if is_narrow { 42.0 } else { 24.0 }, 44.0),
         };
