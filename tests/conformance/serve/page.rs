@@ -18,9 +18,8 @@ const FOREIGN: (&str, u16) = ("foo", 12182);
 /// Writes down each redirect that the stage shows, from now on.
 const WATCH: &str = "
     window.redirects = [];
-    new MutationObserver(() => document.querySelectorAll('#stage .fading').forEach((it) => {
-        const seen = `${it.dataset.from}: ${it.textContent.trim()}`;
-        if (!redirects.includes(seen)) redirects.push(seen);
+    new MutationObserver(() => document.querySelectorAll('#stage [data-what]').forEach((it) => {
+        if (!redirects.includes(it.dataset.what)) redirects.push(it.dataset.what);
     })).observe(document.body, { childList: true, subtree: true });
     return true;";
 
@@ -68,11 +67,10 @@ async fn a_redirect_of_a_real_client_is_seen_while_it_happens() {
     let moved = format!("MOVED {slot} 127.0.0.1:{}", served.port(2));
     assert_eq!(caller.ask(&format!("GET {key}")).unwrap(), format!("-{moved}"));
 
-    let seen = format!("{}: {moved}", served.first_port);
-    page.wait_for_value(&format!("return redirects.includes({});", json!(seen))).await;
+    page.wait_for_value(&format!("return redirects.includes({});", json!(moved))).await;
     page.wait_for_text(".redirects", &moved).await;
     page.wait_for_text("#stage .client", "1").await;
-    page.wait_for_value("return !document.querySelector('#stage .fading');").await;
+    page.wait_for_value("return !document.querySelector('#stage .message');").await;
     page.assert_clean().await;
 }
 
@@ -81,7 +79,7 @@ async fn a_fault_from_the_page_acts_on_connected_clients() {
     let Some((_browser, served, page)) = watched().await else { return };
     let mut caller = Caller::to(served.first_port);
     assert_eq!(caller.ask("PING").unwrap(), "+PONG");
-    pick(&page, served.first_port, "Kill").await;
+    pick(&page, served.first_port, "Stop process").await;
     assert!(caller.hear(GLANCE * 10).is_err(), "its connection ends");
     page.find(&format!("#stage .node.gone[data-port='{}']", served.first_port)).await;
     // Its replica takes over, and the page shows it without being asked.
@@ -112,15 +110,14 @@ async fn under_load_the_page_draws_a_few_and_stays_at_hand() {
             answers
         }
     });
-    page.find("#stage .fading").await;
+    page.find("#stage .message").await;
     page.wait_for_value("return document.querySelectorAll('.redirects li').length === 8;").await;
-    page.wait_for_text("#stage .fading", "more").await;
     // Frames of the page, and what is drawn in them, for two seconds.
     let frames = "return new Promise((found) => {
         let [frames, most, end] = [0, 0, performance.now() + 2000];
         const frame = (now) => {
             frames += 1;
-            most = Math.max(most, document.querySelectorAll('#stage .message').length);
+            most = Math.max(most, document.querySelectorAll('#stage [data-what]').length);
             now < end ? requestAnimationFrame(frame) : found([frames, most]);
         };
         requestAnimationFrame(frame);
@@ -161,7 +158,7 @@ async fn the_past_is_looked_at_while_clients_go_on() {
     let before = page.evaluate("return document.querySelector('#clock').textContent;").await;
     assert_eq!(caller.ask("SET bar 1").unwrap(), "+OK", "a client goes on");
     // What is tried there touches nobody.
-    pick(&page, served.first_port, "Kill").await;
+    pick(&page, served.first_port, "Stop process").await;
     page.wait_for_text("#past", "A run of your own").await;
     assert_eq!(caller.ask("GET bar").unwrap(), "$1");
     assert_eq!(caller.hear(GLANCE).unwrap(), "1");
@@ -183,7 +180,7 @@ async fn a_recorded_session_ends_alike_in_the_browser_and_on_the_command_line() 
     let mut caller = Caller::to(served.first_port);
     assert_eq!(caller.ask("SET bar 1").unwrap(), "+OK");
     let page = open(&browser, &served).await;
-    pick(&page, served.first_port, "Kill").await;
+    pick(&page, served.first_port, "Stop process").await;
     page.find(&format!("#stage .node.master[data-port='{}']", served.port(3))).await;
     let mut heir = Caller::to(served.port(3));
     assert_eq!(heir.ask("GET bar").unwrap(), "$1", "what was acknowledged is still there");
@@ -196,7 +193,7 @@ async fn a_recorded_session_ends_alike_in_the_browser_and_on_the_command_line() 
         return;
     };
     let site = FileServer::start().await;
-    let page = other.open(&site.url, Screen::DESKTOP, Theme::Light).await;
+    let page = other.open(&site.lesson("redirects"), Screen::DESKTOP, Theme::Light).await;
     page.find("#stage .node").await;
     page.drop_file("failover.session", &record.text()).await;
     page.wait_for_text(".lesson", "digest").await;

@@ -22,7 +22,8 @@ fn look() -> String {
 /// The row of this file; none where there is no browser.
 pub async fn measure(server: &CommandServer) -> Option<Measure> {
     let browser = Browser::start().await?;
-    let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
+    let url = format!("{}#lesson=first-five-minutes", server.url);
+    let page = browser.open(&url, Screen::DESKTOP, Theme::Light).await;
     page.find("#engine[data-ready=true]").await;
     page.find("#primary").await;
     page.evaluate(&look()).await;

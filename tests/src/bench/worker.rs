@@ -77,7 +77,8 @@ pub async fn measure() -> Vec<Measure> {
         return Vec::new();
     };
     let server = FileServer::start_with("trial.js", WORKER).await;
-    let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
+    let url = format!("{}#lesson=first-five-minutes", server.url);
+    let page = browser.open(&url, Screen::DESKTOP, Theme::Light).await;
     page.find("#engine[data-ready=true]").await;
     page.evaluate(&start_script()).await;
     let answer = page.wait_for_value(ANSWER).await;

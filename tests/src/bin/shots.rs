@@ -55,7 +55,7 @@ async fn shoot_served(browser: &Browser, (screen, theme): (Screen, Theme), name:
     page.wait_for_text("#far-end", "2 clients are connected").await;
     page.still().await;
     caller.ask("GET foo").expect("it is answered");
-    page.find("#stage .fading").await;
+    page.find("#stage .message").await;
     page.picture("target/shots", name).await;
     println!("target/shots/{name}.png");
 }
