@@ -100,7 +100,7 @@ fn report(measures: &[Measure]) -> io::Result<()> {
 }
 
 /// What can be measured alone, as `make bench PARTS="core groups"`.
-const PARTS: [&str; 6] = ["core", "age", "clients", "groups", "page", "studies"];
+const PARTS: [&str; 7] = ["core", "age", "clients", "groups", "page", "worker", "studies"];
 
 /// Measures these parts, or everything, and prints the table. Only a table of everything is written
 /// to `target/bench.json`.
@@ -125,6 +125,7 @@ pub async fn run(parts: &[String]) -> io::Result<()> {
             #[cfg(unix)]
             "groups" => measures.extend(groups::measure()?),
             "studies" => measures.extend(studies::measure().await?),
+            "worker" => measures.extend(worker::measure().await),
             "page" => has_browser = measure_page(&mut measures).await?,
             _ => println!("It needs a system like Linux."),
         }
@@ -148,7 +149,6 @@ async fn measure_page(measures: &mut Vec<Measure>) -> io::Result<Option<()>> {
     measures.extend(forming::measure(&server).await);
     let Some(play) = play::measure(&server).await else { return Ok(None) };
     measures.extend(play);
-    measures.extend(worker::measure().await);
     Ok(Some(()))
 }
 

@@ -69,6 +69,7 @@ fn start_script() -> String {
     )
 }
 
+const SECONDS_MAX: u32 = 600;
 const ANSWER: &str = "return window.trial ?? null;";
 
 /// The rows of this file; none where there is no browser.
@@ -81,6 +82,13 @@ pub async fn measure() -> Vec<Measure> {
     let page = browser.open(&url, Screen::DESKTOP, Theme::Light).await;
     page.find("#engine[data-ready=true]").await;
     page.evaluate(&start_script()).await;
+    // A thousand nodes take longer than one wait allows.
+    for _ in 0..SECONDS_MAX {
+        if !page.evaluate(ANSWER).await.is_null() {
+            break;
+        }
+        tokio::time::sleep(std::time::Duration::from_secs(1)).await;
+    }
     let answer = page.wait_for_value(ANSWER).await;
     let value = |index: usize| match &answer[index] {
         Value::Number(number) => number.as_f64().unwrap_or(f64::NAN),
