@@ -81,16 +81,16 @@ fn a_record_is_private_has_no_password_and_plays() {
 
     let folder = tempdir().unwrap();
     let (record, secret) = (folder.path().join("record"), folder.path().join("secret"));
-    fs::write(&secret, "open-sesame\n").unwrap();
+    fs::write(&secret, "\u{f6}p-sesame\n").unwrap();
     let paths = [&record, &secret].map(|path| path.to_str().unwrap());
     let options = ["--standalone", "--record", paths[0], "--password-file", paths[1]];
     let served = hashslot_tests::served::Served::start(&options);
     let mut wire = served.wire(0);
-    assert!(wire.ask("AUTH open-sesame").contains("OK") && wire.ask("SET a 1").contains("OK"));
+    assert!(wire.ask("AUTH \u{f6}p-sesame").contains("OK") && wire.ask("SET a 1").contains("OK"));
     assert!(served.end_with("-INT").success());
 
     let text = fs::read_to_string(&record).unwrap();
-    assert!(!text.contains("sesame") && text.contains("requirepass xxxxxxxxxxx\n"), "{text}");
+    assert!(!text.contains("sesame") && text.contains("requirepass xxxxxxxxxx\n"), "{text}");
     assert_eq!(fs::metadata(&record).unwrap().permissions().mode() & 0o777, 0o600);
     let (code, printed, said) = run(folder.path(), &["run", "record"]);
     assert_eq!(code, 0, "{printed}{said}");

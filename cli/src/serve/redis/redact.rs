@@ -4,7 +4,7 @@
 //! and in what clients sent. So the record still plays, and its clients still log in.
 
 use hashslot_core::node::Config;
-use hashslot_core::words::quote_arg;
+use hashslot_core::words::push_quoted;
 
 /// The passwords of a cluster, as a record spells them.
 #[derive(Debug, Default)]
@@ -26,9 +26,9 @@ impl Redactor {
     pub fn of(config: &Config) -> Redactor {
         let passwords = [&config.require_pass, &config.master_auth].into_iter();
         let secrets = passwords.filter(|it| !it.is_empty()).map(|plain| {
-            // The space forces quotes.
-            let quoted = quote_arg(format!(" {plain}").as_bytes());
-            Secret { plain: plain.clone(), escaped: quoted[2..quoted.len() - 1].to_owned() }
+            let mut quoted = String::new();
+            push_quoted(&mut quoted, plain.as_bytes());
+            Secret { plain: plain.clone(), escaped: quoted[1..quoted.len() - 1].to_owned() }
         });
         Redactor(secrets.collect())
     }
@@ -100,7 +100,7 @@ mod tests {
 
     #[test]
     fn a_password_with_escapes_is_found() {
-        let sent = quote_arg("$5\r\n\u{e9}\" a\r\n".as_bytes());
+        let sent = r#""$5\r\n\xc3\xa9\" a\r\n""#;
         let found = redacted("\u{e9}\" a", &format!("send 1s 0 {sent}\n"));
         assert_eq!(found, "send 1s 0 \"$5\\r\\nxxxxx\\r\\n\"\n");
     }
