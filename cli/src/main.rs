@@ -40,7 +40,7 @@ use std::process::ExitCode;
 
 use hashslot::{course, errln, failure, file, lessons, output, overwritten};
 use hashslot::{profile, progress, serve, terminal};
-use hashslot_core::world::forming::{self, Forming};
+use hashslot_core::world::forming;
 
 use args::{Args, Command};
 use failure::{Failure, INTERRUPTED};
@@ -57,10 +57,7 @@ const USAGE: u8 = 2;
 fn main() -> ExitCode {
     let args = Args::read();
     progress::start();
-    forming::listen(|forming| match forming {
-        Forming::Over => progress::set(""),
-        _ => progress::set(forming.to_string()),
-    });
+    forming::listen(progress::on_forming);
     let outcome = match args.command {
         None => serve::run(&args.serve),
         Some(Command::Serve(serve)) => serve::run_command(&serve),

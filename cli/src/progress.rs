@@ -8,6 +8,8 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use hashslot_core::world::forming::Forming;
+
 use crate::terminal::{Terminal, harmless};
 
 /// The line appears after this much silence.
@@ -19,11 +21,17 @@ struct Line {
     /// When the command last printed or read something. `None` while it is not working.
     quiet_since: Option<Instant>,
     status: String,
+    /// Goes before `status` while a cluster forms.
+    forming: String,
     is_drawn: bool,
 }
 
-static LINE: Mutex<Line> =
-    Mutex::new(Line { quiet_since: None, status: String::new(), is_drawn: false });
+static LINE: Mutex<Line> = Mutex::new(Line {
+    quiet_since: None,
+    status: String::new(),
+    forming: String::new(),
+    is_drawn: false,
+});
 
 fn line() -> MutexGuard<'static, Line> {
     LINE.lock().unwrap_or_else(PoisonError::into_inner)
@@ -32,7 +40,8 @@ fn line() -> MutexGuard<'static, Line> {
 impl Line {
     fn text(&self, now: Instant) -> Option<String> {
         let quiet = now.duration_since(self.quiet_since?);
-        let status = if self.status.is_empty() { "working" } else { &self.status };
+        let texts = [&self.forming, &self.status].map(String::as_str);
+        let status = texts.into_iter().find(|text| !text.is_empty()).unwrap_or("working");
         (quiet >= DELAY).then(|| format!("{:>3} s  {status}", quiet.as_secs()))
     }
 
@@ -74,6 +83,11 @@ pub fn set(status: impl Into<String>) {
     line().status = status.into();
 }
 
+/// Listens to the core while a cluster forms.
+pub fn on_forming(forming: Forming) {
+    line().forming = if forming == Forming::Over { String::new() } else { forming.to_string() };
+}
+
 /// Runs `print` while the line is erased.
 pub(crate) fn hidden<T>(print: impl FnOnce() -> T) -> T {
     let mut line = line();
@@ -99,7 +113,12 @@ mod tests {
     #[test]
     fn the_line_appears_after_a_silence_and_not_while_waiting() {
         let start = Instant::now();
-        let mut line = Line { quiet_since: Some(start), status: String::new(), is_drawn: false };
+        let mut line = Line {
+            quiet_since: Some(start),
+            status: String::new(),
+            forming: String::new(),
+            is_drawn: false,
+        };
         assert_eq!(line.text(start + DELAY / 2), None);
         assert_eq!(line.text(start + DELAY * 2).as_deref(), Some("  2 s  working"));
         line.status = "3/7 a.md".to_owned();

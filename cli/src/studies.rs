@@ -40,7 +40,7 @@ pub fn pursue<S: Study>(
                 Ok(flow) => flow.map_break(Ok)?,
                 Err(failure) => return ControlFlow::Break(Err(failure)),
             }
-            crate::progress::set(&study.progress());
+            crate::progress::set(study.progress());
             ControlFlow::Continue(())
         });
         if let ControlFlow::Break(ended) = flow {

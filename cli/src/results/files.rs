@@ -63,7 +63,7 @@ pub fn find(path: &Path) -> Result<Vec<Found>, Failure> {
             || has_lab(name) && !has_extension(name, &["lab"]);
         let is_skipped = text.is_err() && is_extra;
         if is_skipped {
-            errln!("skipped  {}: it is not a saved lab", shown(name));
+            errln!("skipped  {}: it is not a saved lab", name_of(name));
         }
         !is_skipped
     });

@@ -47,7 +47,9 @@ fn normalized(text: &str) -> String {
 
 /// The students in the order of the file. The error says what to change.
 pub fn read(text: &str) -> Result<Vec<Student>, String> {
-    let lines: Vec<&str> = text.split_inclusive('\n').collect();
+    // A list that was copied from a chat may have the fences of a code block.
+    let unfenced = |line| if str::starts_with(line, "```") { "\n" } else { line };
+    let lines: Vec<&str> = text.split_inclusive('\n').map(unfenced).collect();
     for start in 0..lines.len().min(TITLE_ROWS_MAX + 1) {
         let candidates = SEPARATORS.map(|separator| (header(lines[start], separator), separator));
         let (columns, separator) = candidates
@@ -194,6 +196,7 @@ mod tests {
     fn the_points_row_of_canvas_is_no_student() {
         let table = "Student,ID,SIS User ID\n    Points Possible,,\n\"Lee, Ann\",11,s1\n";
         assert_eq!(names(table), ["Lee, Ann"]);
+        assert_eq!(names(&format!("```csv\n{table}```\n")), ["Lee, Ann"]);
         assert_eq!(names("Name\nLee, Ann\n\"Roe, Bo\""), ["Lee, Ann", "Roe, Bo"]);
     }
 

@@ -13,8 +13,7 @@ pub(super) fn read(
     findings: &mut Findings,
 ) -> String {
     let Some((text, stage)) = text.zip(stage) else { return String::new() };
-    let mut config = Config::default();
-    config.node_timeout_ms = stage.node_timeout.millis();
+    let mut config = Config { node_timeout_ms: stage.node_timeout.millis(), ..Config::default() };
     match config.load(&text.value) {
         Ok(_) => stage.node_timeout = Span::from_millis(config.node_timeout_ms),
         Err(error) => {

@@ -1,5 +1,5 @@
 // A manual clock for the page: playback advances only when a test calls `manualClock.tick()`.
-globalThis.manualClock ??= (() => {
+window.manualClock ??= (() => {
   // Shorter timers are bookkeeping, and run by themselves.
   const HELD_MIN_MS = 300;
   const { setTimeout: setReal, clearTimeout: clearReal } = window;

@@ -87,8 +87,8 @@ impl Firefox {
     }
 
     fn evaluate(&mut self, script: &str) -> Value {
-        self.call("WebDriver:ExecuteScript", &json!({ "script": script, "args": [] }))["value"]
-            .take()
+        let parameters = json!({ "script": script, "args": [], "newSandbox": false });
+        self.call("WebDriver:ExecuteScript", &parameters)["value"].take()
     }
 
     fn call(&mut self, command: &str, parameters: &Value) -> Value {

@@ -1,6 +1,6 @@
 // Plays the open lesson on the manual clock, and inspects every picture. Needs clock.js.
 /* global manualClock */
-globalThis.inspection ??= (() => {
+window.inspection ??= (() => {
   const one = (selector) => document.querySelector(selector);
   const all = (selector, root = document) => [...root.querySelectorAll(selector)];
   const box = (element) => element.getBoundingClientRect();

@@ -83,7 +83,7 @@ pub fn GoalBlock(props: &Props) -> Html {
 
 /// Why this attempt may have failed.
 fn setback(props: &Props) -> Option<&'static str> {
-    let is_open = props.checks.iter().any(|check| *check == Check::Open);
+    let is_open = props.checks.contains(&Check::Open);
     match () {
         () if props.checks.iter().any(|check| matches!(check, Check::Broken(_))) => {
             Some("It did not last long enough. Begin again, and act earlier or differently.")

@@ -82,8 +82,7 @@ mod tests {
     use super::*;
 
     fn redacted(password: &str, text: &str) -> String {
-        let mut config = Config::default();
-        config.require_pass = password.to_owned();
+        let config = Config { require_pass: password.to_owned(), ..Config::default() };
         let mut text = text.to_owned();
         Redactor::of(&config).apply(&mut text);
         text
