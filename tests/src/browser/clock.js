@@ -22,7 +22,7 @@ window.manualClock ??= (() => {
   const watched = new WeakSet();
   const { postMessage } = Worker.prototype;
   Worker.prototype.postMessage = function (message, ...rest) {
-    if (message instanceof Uint8Array) {
+    if (ArrayBuffer.isView(message)) {
       running += 1;
       if (!watched.has(this)) {
         watched.add(this);
