@@ -1,4 +1,4 @@
-// The few scripts that start the page and its helpers, and the test programs for Node.
+// ESLint rules for the scripts that start the web app and its workers, and the Node test programs.
 import js from "@eslint/js";
 import globals from "globals";
 

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sourced by .ci/tests and .ci/conformance: runs the phases, and prints the report at the end.
 
-# The tests append a line to this file for each skip and each retry (tests/src/report.rs).
+# The tests append a line to this file for each skip and each retry.
 HASHSLOT_REPORT="$(mktemp)"
 export HASHSLOT_REPORT
 trap 'rm -f "$HASHSLOT_REPORT"' EXIT
@@ -13,7 +13,7 @@ minutes() {
     printf '%d:%02d' $(($1 / 60)) $(($1 % 60))
 }
 
-# phase NAME COMMAND...: a failure is recorded, and the next phase runs all the same.
+# phase NAME COMMAND...: a failure is recorded, and the next phase still runs.
 phase() {
     local begun=$SECONDS result=ok
     printf '\n[%s] %s\n' "$(minutes $SECONDS)" "$1"

@@ -1,4 +1,4 @@
-// The moments that the pictures show.
+// The points in the lessons at which the pictures are taken.
 
 /** @typedef {import("./lab.mjs").Cue} Cue */
 
@@ -22,7 +22,7 @@ export const HERO = [
 ];
 
 /**
- * One picture for each chapter of core/src/lab/course.rs.
+ * One picture for each chapter of the course.
  * @type {(Cue & {lesson: string})[]}
  */
 export const CHAPTERS = [

@@ -1,24 +1,24 @@
-// Drives the page on a manual clock, one event of the stage at a time.
+// Drives the web app on a manual clock, one event of the stage at a time.
 /* global document, window, Worker */
 
 /** @typedef {import("playwright-core").Browser} Browser */
 /** @typedef {import("playwright-core").Page} Page */
 
 /**
- * A moment of a lesson, found by its content. All given patterns must match.
+ * A point in a lesson, identified by its content. All given patterns must match.
  * @typedef {object} Cue
- * @property {RegExp} [says] The sentence under the stage.
+ * @property {RegExp} [says] The status line under the stage.
  * @property {RegExp} [stage] The texts on the stage, joined by spaces.
  */
 
 /** Leaves 900 x 560 pixels to the stage. */
 const VIEWPORT = { width: 1320, height: 728 };
-/** The delays between two events of the playback (web/src/hooks.rs). */
+/** The delays between two events of the playback; must match the web app. */
 const PLAYBACK_DELAYS_MS = [600, 900, 1500];
 const STEPS_MAX = 1000;
 
 /**
- * Runs in the page. Holds back the playback timers, and counts the worker's open requests.
+ * Runs in the page. Holds back the playback timers, and counts the worker's pending requests.
  * @param {number[]} delays
  */
 function installClock(delays) {

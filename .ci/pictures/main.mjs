@@ -1,9 +1,9 @@
-// Takes the pictures of the README, the docs and the course page from the real page.
+// Takes the screenshots for the README, the docs and the course page from the built web app.
 //
 //   node .ci/pictures/main.mjs [SITE [PROGRAM]]
 //
-// SITE is the built page, PROGRAM the hashslot executable. `make pictures` builds both and installs
-// the dependencies. The ports 7000 to 7005 must be free.
+// SITE is the built web app, PROGRAM the hashslot executable. `make pictures` builds both and
+// installs the dependencies. The ports 7000 to 7005 must be free.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
@@ -200,7 +200,7 @@ const browser = await chromium.launch({ executablePath, args: ["--disable-gpu"] 
 const server = await serve(site);
 try {
   const origin = `http://127.0.0.1:${server.address().port}`;
-  // Alone, because it runs in real time.
+  // Not in parallel with the others, because it runs in real time.
   const served = await realClient(browser, program);
   const [{ gif, hero }, chapters, why, diagram] = await Promise.all([
     animation(browser, origin),

@@ -1,4 +1,4 @@
-"""How many operations a second redis-py does on a cluster: ports, and for how many seconds."""
+"""Measures redis-py's operations per second on a cluster. Arguments: ports, duration in seconds."""
 
 import sys
 import time

@@ -1,4 +1,4 @@
-// A page of ordinary use of a cluster, with ioredis.
+// A scenario of typical cluster usage, with ioredis.
 
 import { createRequire } from "node:module";
 import { createInterface } from "node:readline";
@@ -30,7 +30,7 @@ async function refused(what, wanted, act) {
     }
 }
 
-// Asks for something that a client cannot do, and waits until it is so.
+// Requests an action that a client cannot perform from the test harness, and waits for it.
 async function wish(line) {
     console.log(`@${line}`);
     const answer = (await lines.next()).value;
@@ -39,7 +39,7 @@ async function wish(line) {
 
 function connect(options = {}) {
     const cluster = new Redis.Cluster(nodes, { slotsRefreshTimeout: 5000, ...options });
-    // What fails is told to who asked for it.
+    // Errors also reach the caller of the failed command.
     cluster.on("error", () => {});
     return cluster;
 }
@@ -135,7 +135,7 @@ async function scan(r) {
         }
     }
     equal("SCAN over all nodes", names.size, 300);
-    // A replica is listed among the slots' owners once it has told its offset.
+    // A replica is listed in CLUSTER SLOTS only after it has reported its offset.
     let fresh = connect();
     for (const end = Date.now() + 20_000; Date.now() < end; fresh = connect()) {
         await new Promise((resolve) => fresh.once("ready", resolve));
@@ -156,7 +156,7 @@ async function scan(r) {
     reader.disconnect();
 }
 
-// Writes all the time while something happens; what is promised must be kept.
+// Writes continuously while `act` runs, and checks that acknowledged writes survive.
 async function underLoad(name, act) {
     const r = connect();
     const keys = [...Array(40).keys()].map((number) => `${name}:${number}`);

@@ -1,4 +1,4 @@
-"""A page of ordinary use of a cluster, with redis-py's RedisCluster."""
+"""A scenario of typical cluster usage, with redis-py's RedisCluster."""
 
 import sys
 import threading
@@ -204,7 +204,7 @@ def write(promises, client, keys, ended):
 
 
 def under_load(name, act):
-    """Writes all the time while something happens; what is promised must be kept."""
+    """Writes continuously during an action, and checks that acknowledged writes survive."""
     with connect() as r:
         promises = Promises([f"{name}:{number}" for number in range(40)])
         ended = threading.Event()

@@ -1,4 +1,4 @@
-"""A page of ordinary use of a cluster, with the RedisCluster of redis.asyncio."""
+"""A scenario of typical cluster usage, with the RedisCluster of redis.asyncio."""
 
 import asyncio
 import sys
@@ -87,7 +87,7 @@ async def next_of(listener, kind):
 
 
 async def pubsub(r):
-    # This library leaves it to a plain client which node one listens at.
+    # For pub/sub, this library needs a plain client of one node.
     node = r.get_primaries()[0]
     async with redis.asyncio.Redis(host=node.host, port=node.port, decode_responses=True) as one:
         async with one.pubsub() as listener:
@@ -118,14 +118,14 @@ async def write(promises, client, keys, ended):
                 await client.set(key, number)
                 promises.keep(key, number)
             except (TimeoutError, RedisError, OSError, AttributeError) as error:
-                # The last of them is how this library fails when a connection is closed under
-                # somebody who waits to write.
+                # This library raises AttributeError when a connection is closed while a task waits
+                # to write.
                 promises.fail(error)
                 await asyncio.sleep(0.02)
 
 
 async def under_load(name, act):
-    """Writes all the time while something happens; what is promised must be kept."""
+    """Writes continuously during an action, and checks that acknowledged writes survive."""
     async with connect() as r:
         promises = Promises([f"{name}:{number}" for number in range(40)])
         ended = asyncio.Event()

@@ -1,8 +1,8 @@
-"""What a page of use finds, and how it asks for what a client cannot do.
+"""Helpers of the usage scenarios: collecting results, and requesting actions from the harness.
 
-A page is given the ports of a cluster of three masters, each with a replica. It writes its findings
-as one line of JSON at the end. Before, it may write a line that begins with `@`: a wish, such as
-`@kill 7000`, which has come true when a line comes back.
+A scenario gets the ports of a cluster of three masters, each with a replica. At the end it prints
+its results as one line of JSON. Before that it may print a request that begins with `@`, such as
+`@kill 7000`; the harness replies with a line once it has performed the action.
 """
 
 import json
@@ -11,7 +11,7 @@ import threading
 import time
 from itertools import pairwise
 
-# A write that was acknowledged so long before a master's death is with its replica, too.
+# A write acknowledged at least this many seconds before a master dies has reached its replica.
 REPLICATED_S = 0.3
 PATIENCE_S = 40.0
 
@@ -32,7 +32,7 @@ class Findings:
         self.equal(what, bool(holds), True)
 
     def refused(self, what, error, wanted):
-        """That a call was refused with these words."""
+        """Checks that a command failed with an error that contains `wanted`."""
         self.checks += 1
         if wanted not in f"{error} {getattr(error, 'args', '')}":
             self.failures.append(f"{what}: {error!r}, but an error with {wanted!r} was to come")
@@ -42,7 +42,7 @@ class Findings:
 
 
 def wish(line):
-    """Asks for something that a client cannot do, and waits until it is so."""
+    """Requests an action that a client cannot perform from the harness, and waits for it."""
     print(f"@{line}", flush=True)
     answer = sys.stdin.readline().strip()
     if answer != "done":
@@ -50,7 +50,7 @@ def wish(line):
 
 
 class Promises:
-    """What was promised for each key: numbers that only grow, and when each was acknowledged."""
+    """The acknowledged writes of each key: increasing numbers, each with its timestamp."""
 
     def __init__(self, keys):
         self.lock = threading.Lock()
@@ -75,7 +75,7 @@ class Promises:
             self.errors[name] = self.errors.get(name, 0) + 1
 
     def all_since(self, moment):
-        """Whether each key was acknowledged after that moment."""
+        """Whether every key had a write acknowledged after the given time."""
         with self.lock:
             return all(marks and marks[-1][0] > moment for marks in self.acknowledged.values())
 
@@ -83,15 +83,15 @@ class Promises:
         return sum(len(marks) for marks in self.acknowledged.values())
 
     def longest_gap(self):
-        """The longest time in which some key was not acknowledged."""
+        """The longest interval in which some key had no acknowledged write."""
         gaps = [0.0]
         for marks in self.acknowledged.values():
             gaps += [later[0] - sooner[0] for sooner, later in pairwise(marks)]
         return max(gaps)
 
     def lost(self, values, window=None):
-        """Keys whose value is older than what had to be kept; writes acknowledged within the
-        window (from, to) may be lost with the master that took them."""
+        """The keys that lost an acknowledged write. Writes acknowledged within the window
+        (from, to) may be lost with the master that accepted them."""
         lost = []
         for key in self.keys:
             def must(moment):

@@ -1,5 +1,5 @@
-// Whether go-redis finds all nodes of a cluster of which it knows one by a host, and follows ASK
-// and MOVED there. It is given the host and the ports of the masters.
+// Checks that go-redis discovers all nodes of a cluster from one seed host, and follows ASK and
+// MOVED. Arguments: the host and the ports of the masters.
 package main
 
 import (
@@ -25,7 +25,7 @@ func (f *findings) equal(what string, got, wanted any) {
 	}
 }
 
-// A client of one node; the first thing that goes wrong ends the program.
+// A plain client for each node, by port. Any error ends the program.
 type nodes map[string]*redis.Client
 
 func (n nodes) say(port string, words ...any) string {
@@ -61,7 +61,7 @@ func main() {
 	ids, source, target := map[string]string{}, "", ""
 	for _, port := range ports {
 		ids[port] = one.say(port, "CLUSTER", "MYID")
-		// Only the owner of a slot says anything but MOVED.
+		// Only the owner of the slot does not reply with MOVED.
 		if one[port].Get(key).Err() == redis.Nil {
 			source = port
 		} else {

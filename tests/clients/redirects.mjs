@@ -1,5 +1,5 @@
-// Whether ioredis finds all nodes of a cluster of which it knows one by a host, and follows ASK and
-// MOVED there. It is given the host and the ports of the masters.
+// Checks that ioredis discovers all nodes of a cluster from one seed host, and follows ASK and
+// MOVED. Arguments: the host and the ports of the masters.
 
 import { createRequire } from "node:module";
 

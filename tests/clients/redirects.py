@@ -1,5 +1,5 @@
-"""Whether redis-py finds all nodes of a cluster of which it knows one by a host, and follows ASK
-and MOVED there. It is given the host and the ports of the masters."""
+"""Checks that redis-py discovers all nodes of a cluster from one seed host, and follows ASK and
+MOVED. Arguments: the host and the ports of the masters."""
 
 import sys
 

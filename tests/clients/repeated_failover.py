@@ -1,4 +1,4 @@
-"""A master dies while redis-py writes, a thousand times: always alike, and in under 100 ms.
+"""Kills a master while redis-py writes, 1,000 times: each run is identical and under 100 ms.
 
 It measures real time, so run it on a quiet machine. REPEATS sets another number of runs.
 
@@ -25,7 +25,7 @@ def write(client: RedisCluster) -> str:
 
 
 def play() -> tuple[tuple[str, ...], float]:
-    """What each write of 30 simulated seconds came to, and how many real seconds all took."""
+    """Returns the outcome of each write in 30 simulated seconds, and the real seconds taken."""
     with Cluster() as cluster:
         client = RedisCluster(host=cluster.host, port=cluster.port, retry=Retry(NoBackoff(), 0))
         owner = cluster.owner("visits")

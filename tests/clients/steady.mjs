@@ -1,4 +1,4 @@
-// Writes one key after the other with ioredis, and says of each call how it went.
+// Writes keys sequentially with ioredis, and prints the outcome of each command.
 
 import { createRequire } from "node:module";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,4 +1,4 @@
-"""Writes one key after the other with redis-py, and says of each call how it went."""
+"""Writes keys sequentially with redis-py, and prints the outcome of each command."""
 
 import itertools
 import sys
@@ -15,7 +15,7 @@ for number in itertools.cycle(range(100)):
     error = None
     try:
         cluster.set(f"python:{number}", number)
-    except Exception as caught:  # whatever an application would see
+    except Exception as caught:  # any error that an application would see
         error = type(caught).__name__
     took = round((time.monotonic() - begun) * 1000)
     print(f"error {took} {error}" if error else f"ok {took}", flush=True)

@@ -1,5 +1,5 @@
-// Plays runs in a wasm module: reads a JSON list of texts, and writes a list of their digests, or
-// of what a panic said. The module must import nothing.
+// Replays runs in a wasm module: reads a JSON list of saved runs, and writes the digest or the
+// panic message of each. The module must have no imports.
 import { readFileSync } from "node:fs";
 
 const module = new WebAssembly.Module(readFileSync(process.argv[2]));

@@ -34,7 +34,7 @@ PART_SECONDS_MAX = 1800
 
 
 class Suite:
-    """What most suites have in common."""
+    """The base class of the test suites, with their defaults."""
 
     masters = 3
     first_port = FIRST_PORT
@@ -43,21 +43,21 @@ class Suite:
         self.tree = tree
 
     def nodes(self, side, program):
-        """The cluster for one part."""
+        """Returns the cluster on which one part runs."""
         return SIDES[side](program, self.masters, self.first_port)
 
     def variables(self, _side):
-        """What the tests find in their environment."""
+        """Returns extra environment variables for the tests."""
         return {}
 
 
 class Redis(Suite):
-    """Redis's own tests, with the flags that its CI gives for a cluster."""
+    """Redis's own tests, with the flags that its CI uses for cluster mode."""
 
     masters = 1
     flags = ["--cluster-mode", "--tags", "-slow", "--durable"]
-    # They write into the folder of the server, on the disk of this machine. Simulated nodes only
-    # name one, and it may belong to somebody else.
+    # These tests write into the server's working directory on the local disk. Simulated nodes only
+    # report a directory name, which may belong to another process.
     of_disk = "/^Dumping an RDB"
     passed = re.compile(r"\[ok\]: (.*) \(\d+ ms\)")
     failed = re.compile(r"\[(?:err|exception)\]: (.*?)(?: in tests/\S+)?")
@@ -80,7 +80,7 @@ class Redis(Suite):
 
 
 class RedisPy(Suite):
-    """The tests of redis-py for clusters, on the number of nodes that its CI has."""
+    """The cluster tests of redis-py, with as many nodes as its CI uses."""
 
     passed = re.compile(r"\S+?::(\S.*) PASSED .*")
     failed = re.compile(r"\S+?::(\S.*) (?:FAILED|ERROR) .*")
@@ -92,13 +92,13 @@ class RedisPy(Suite):
         url = f"redis://localhost:{FIRST_PORT}/0"
         where = ["--redis-url", url, "--redis-cluster-nodes", str(2 * self.masters)]
         pytest = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", "-o", "addopts="]
-        # Nobody here speaks TLS.
+        # The nodes do not support TLS.
         chosen = ["-k", "not TestSSL", "--timeout=300", file]
         return [*pytest, "--verbose", "--tb=short", *where, *chosen]
 
 
 class IoRedis(Suite):
-    """The tests of ioredis that need a cluster, which they look for on these ports."""
+    """The tests of ioredis that need a cluster, which they expect on these ports."""
 
     first_port = 3000
     passed = re.compile(r"ok \d+ (.*)")
@@ -143,7 +143,7 @@ SUITES = {"redis": Redis, "redis-py": RedisPy, "ioredis": IoRedis, "redis-rs": R
 
 
 def run(suite, part, side, log):
-    """Runs one part: the names of the tests that pass, and of those that fail."""
+    """Runs one part, and returns the names of the passed and of the failed tests."""
     with log.open("wb") as out:
         tests = subprocess.Popen(
             suite.command(part, side),
@@ -159,7 +159,7 @@ def run(suite, part, side, log):
         except subprocess.TimeoutExpired:
             late = [f"(not done after {PART_SECONDS_MAX} seconds)"]
         finally:
-            # A suite can leave programs behind.
+            # A suite can leave processes behind.
             try:
                 os.killpg(tests.pid, signal.SIGKILL)
             except ProcessLookupError:

@@ -1,7 +1,7 @@
 """The clusters on which the suites run: real nodes or simulated ones, always on the same ports.
 
-Everything runs in a network of its own, in which only these nodes exist. Some tests of the suites
-name other hosts and ports, and there they reach nobody.
+Everything runs in a separate network namespace that contains only these nodes, so the tests that
+name other hosts and ports cannot reach anything.
 """
 
 import contextlib
@@ -13,7 +13,7 @@ import tempfile
 import time
 
 FIRST_PORT = 16379
-# Where `hashslot ctl` looks.
+# The default port of `hashslot ctl`.
 CONTROL_PORT = 7878
 INSIDE = "--inside"
 
@@ -27,7 +27,7 @@ REAL_SETTINGS = [
 
 
 def enter_own_network():
-    """Starts this program again, in a network that has only a loopback of its own."""
+    """Re-executes this program in a network namespace that has only a loopback interface."""
     if INSIDE in sys.argv:
         sys.argv.remove(INSIDE)
         return
@@ -55,7 +55,7 @@ def real(_program, masters, first_port=FIRST_PORT):
 
 @contextlib.contextmanager
 def hashslot(program, masters, first_port=FIRST_PORT):
-    """The same cluster, simulated by the finished program."""
+    """A simulated cluster of the same shape as the real one, served by the CLI."""
     command = [program, "serve", "--redis", "--no-open", "--no-page", "--trace", "off"]
     command += ["--first-port", str(first_port)]
     command += ["--standalone"] if masters == 1 else ["--masters", str(masters)]
@@ -66,7 +66,7 @@ def hashslot(program, masters, first_port=FIRST_PORT):
 
 @contextlib.contextmanager
 def empty_node(program):
-    """A simulated node that knows nobody; `simulated/redis-server` starts others beside it."""
+    """A simulated node without peers; `simulated/redis-server` starts further nodes."""
     command = [program, "serve", "--redis", "--no-open", "--no-page", "--trace", "facts", "--empty"]
     command += ["--nodes", "1", "--first-port", str(FIRST_PORT), "--port", str(CONTROL_PORT)]
     with started(command, FIRST_PORT):
@@ -78,7 +78,7 @@ SIDES = {"real": real, "hashslot": hashslot}
 
 @contextlib.contextmanager
 def started(command, port):
-    """A server in an empty folder, which has opened this port."""
+    """Starts a server in a temporary folder, and waits until it replies on `port`."""
     with tempfile.TemporaryDirectory() as folder:
         quiet = {"stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
         server = subprocess.Popen(command, cwd=folder, **quiet)
@@ -95,7 +95,7 @@ def is_ok(port):
 
 
 def ask(port, line):
-    """The reply to one command, or nothing if nobody listens."""
+    """Sends one command and returns the reply; empty if the connection fails."""
     try:
         with socket.create_connection(("127.0.0.1", port), timeout=5) as server:
             server.sendall(line.encode() + b"\r\n")

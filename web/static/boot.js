@@ -1,5 +1,5 @@
-// Reports a page that cannot start, and a crash after the start. This is a classic script, so it
-// also runs in a sandboxed frame that cannot load modules. Build: BUILD_OF_THE_SITE.
+// Reports a failed startup or a later crash. This is a classic script, so it also runs in a
+// sandboxed frame that cannot load modules. Build: BUILD_OF_THE_SITE.
 const TROUBLE =
   "The lab could not start: a part of it is missing. Its server may be gone, or may have changed " +
   "to another version just now. Reload the page; if that does not help, try a current version of " +
@@ -16,7 +16,7 @@ const UPDATED = "The lab on the server was updated. Reload the page to continue 
 const RETRY_AFTER_MS = 30000;
 let isLeaving = false;
 
-// Whether this tab has come again just now, for the same reason.
+// Whether this tab has just reloaded for the same reason; prevents a reload loop.
 function cameAgain() {
   const key = "hashslot came again";
   try {
@@ -28,7 +28,7 @@ function cameAgain() {
   }
 }
 
-// Called by web/src/crash.rs. The first report names the cause; later ones are its consequences.
+// Called from the wasm module. The first report names the cause; later ones are its consequences.
 function reportCrash(error) {
   if (document.querySelector("#crash")) return;
   const report = document.querySelector("#crashed").content.cloneNode(true);
@@ -53,7 +53,7 @@ function onTrouble(event) {
   const isPart = event.target === window || event.target.matches("script, [rel=stylesheet]");
   if (!boot || !isPart || isLeaving) return;
   const isSandboxed = origin === "null";
-  // Between two versions of the server it is enough to come again.
+  // If the server was updated during the load, a reload fixes it.
   if (!isSandboxed && !cameAgain()) {
     isLeaving = true;
     return location.reload();

@@ -12,7 +12,7 @@ function lessonId(offer, last) {
   return location.hash.match(/^#lesson=([\w-]+)$/)?.[1];
 }
 
-// `offered` resolves to what the server offers; after that, `lastLesson()` is valid.
+// `offered` resolves to the server's mode; after that, `lastLesson()` is valid.
 export async function showIntro(offered, lastLesson) {
   const { lessons } = await (await fetch("intros.json?BUILD_OF_THE_SITE")).json();
   const intros = new Map(lessons);

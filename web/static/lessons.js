@@ -1,5 +1,5 @@
-// The course page: progress, search and pictures. The lab stores the progress in this browser
-// (memory.rs); without storage, the page stays as it came. Build: BUILD_OF_THE_SITE.
+// The course page: progress, search and pictures. Progress comes from the lab's browser storage;
+// without storage, the static HTML is left unchanged. Build: BUILD_OF_THE_SITE.
 import { migrate, ownLessons, read, stateOf } from "./storage.js?BUILD_OF_THE_SITE";
 
 const STATES = { done: "\u2713 done", begun: "started" };
@@ -13,14 +13,14 @@ const firstAddress = start.href;
 
 const itemOf = (key) => items.find((item) => item.dataset.key === key);
 
-// The lessons that were opened from a file or a link and are not in this course: key and title.
+// Key and title of each lesson that was opened from a file or a link and is not in this course.
 const otherLessons = () => ownLessons().filter(({ key }) => !itemOf(key));
 
 const isVariant = (lesson, item) => JSON.parse(item.dataset.titles).includes(lesson.title);
 
 // "done", "begun" or undefined: the best state of the lesson and its variants.
 function bestState(item, others) {
-  // A learning platform knows these from other computers.
+  // A learning platform reports these as finished, possibly on other computers.
   if (read("finished")?.split(" ").includes(item.dataset.key)) return "done";
   const variants = others.filter((lesson) => isVariant(lesson, item));
   const keys = [item.dataset.key, ...variants.map(({ key }) => key)];
@@ -65,10 +65,10 @@ function showProgress() {
 
 const counted = (count) => (count === 1 ? "1 lesson" : `${count || "no"} lessons`);
 
-// Written by cli/src/course/search.rs.
+// The search index, generated together with the course page.
 const index = JSON.parse(document.querySelector("#index").textContent);
 
-// The positions of the lessons whose text has a form of this word, or a word that begins with it.
+// The indices of the lessons whose text has a form of this word, or a word that begins with it.
 function lookUp(word) {
   const { suffixes, stemMin, stems } = index;
   const suffix = suffixes.find((it) => word.endsWith(it) && word.length - it.length >= stemMin);
@@ -127,7 +127,7 @@ function playHero(frames) {
   schedule();
 }
 
-// A frame that gets no picture gives up its reserved space.
+// A frame without a picture releases its reserved space.
 async function showPictures() {
   const { hero = [], chapters = [] } = await fetch("stages.json?BUILD_OF_THE_SITE")
     .then((answer) => answer.json())
@@ -141,7 +141,7 @@ async function showPictures() {
 }
 
 migrate((last) => isBuiltIn || itemOf(last.key) || items.some((item) => isVariant(last, item)));
-// Back from the lab restores this page from the back/forward cache, with outdated progress.
+// Navigating back restores this page from the back/forward cache, with outdated progress.
 addEventListener("pageshow", showProgress);
 find.addEventListener("input", search);
 showProgress();

@@ -1,5 +1,5 @@
-// The page's side of the one wasm file. The compiled module is handed to the worker as it is, so
-// that nothing is downloaded or compiled twice. If anything fails here, boot.js says so.
+// Starts the wasm module on the main thread. The compiled module is posted to the worker, so that
+// it is downloaded and compiled only once. boot.js reports any failure here.
 import init, { isOfBuild, start_page } from "./hashslot.js?BUILD_OF_THE_SITE";
 import { showIntro } from "./intro.js?BUILD_OF_THE_SITE";
 import { PREFIX, STUDENT, migrate, read } from "./storage.js?BUILD_OF_THE_SITE";
@@ -7,7 +7,7 @@ import { PREFIX, STUDENT, migrate, read } from "./storage.js?BUILD_OF_THE_SITE";
 const { build, kept } = document.documentElement.dataset;
 const PATIENCE_MS = 5000;
 
-// For web/src/memory.rs.
+// The storage prefix, read by the wasm module.
 document.documentElement.dataset.storage = PREFIX;
 if (STUDENT) document.documentElement.dataset.student = STUDENT;
 
@@ -15,7 +15,7 @@ if (STUDENT) document.documentElement.dataset.student = STUDENT;
 const lastLesson = () => read("last");
 
 // The server's `worlds.json`: `served` if it runs a cluster, `written` if it serves an author's
-// files, `course` and `first` if it has lessons of its own. Empty if there is no answer.
+// files, `course` and `first` if it has lessons of its own. Empty if the request fails.
 async function fetchWorlds() {
   if (kept !== undefined) return {};
   try {
@@ -26,17 +26,17 @@ async function fetchWorlds() {
   }
 }
 
-// Whether this visit belongs on the course page: the bare root address of a course, in its own tab.
+// Whether to redirect to the course page: true for the bare root URL of a course, in its own tab.
 async function wantsCoursePage(worlds) {
   if (location.hash || window !== top || location.search.includes("present")) return false;
-  // Only a served cluster or an author's lesson stays at the root address to be reloaded. If its
-  // server is gone, the lab says so.
+  // Only a served cluster or an author's lesson stays at the root URL, where it can be reloaded. If
+  // its server is down, the lab shows a notice.
   if (kept !== undefined) return performance.getEntriesByType("navigation")[0]?.type !== "reload";
   const { served, written, course } = await worlds;
   return !served && (!written || course !== undefined);
 }
 
-// The argument of `start_page`. Also points the address at a site's first lesson, for a newcomer.
+// The argument of `start_page`. On a first visit, also points the URL at the site's first lesson.
 async function offer(worlds) {
   if (kept !== undefined) return "kept";
   const { served, written, first, course } = await worlds;
@@ -52,15 +52,15 @@ if (await wantsCoursePage(worlds)) {
   location.replace("lessons.html");
 } else {
   const offered = offer(worlds);
-  // The lab starts without an intro, too.
+  // The intro is optional: ignore a failure.
   showIntro(offered, lastLesson).catch(() => {});
   await init({ module_or_path: fetch("hashslot_bg.wasm?BUILD_OF_THE_SITE") });
   if (build !== "BUILD_OF_THE_SITE" || !isOfBuild(build)) throw new Error("files of two builds");
   start_page(await offered);
 }
 
-// For when there is no network. Where the browser allows no such helper, all else works without:
-// on http pages of other machines there is none, and in some frames even the question is an error.
+// Registers the service worker for offline use. The app works without it: it is unavailable on
+// remote pages over plain HTTP, and in some frames even accessing the property throws.
 try {
   navigator.serviceWorker?.register("sw.js").catch(() => {});
 } catch (error) {

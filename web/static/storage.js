@@ -1,6 +1,6 @@
 // The keys of localStorage. All sites of an origin share it, and so do all students at one
 // computer. Each key therefore has a prefix: the site's path and, on a learning platform, the
-// student. web/src/memory.rs writes the values. Build: BUILD_OF_THE_SITE.
+// student. The wasm module writes the values. Build: BUILD_OF_THE_SITE.
 const SITE = new URL(".", import.meta.url).pathname;
 // Earlier versions used this one prefix for all sites and students.
 export const LEGACY = "hashslot ";
@@ -50,8 +50,8 @@ function adopt(name) {
   return false;
 }
 
-// Adopts the legacy keys, once for each site. They name no student, so a student never gets them.
-// `isOfSite({ key, title })` decides whether the last lesson was one of this site.
+// Migrates the legacy keys, once per site. They name no student, so a student never gets them.
+// `isOfSite({ key, title })` decides whether the last lesson belongs to this site.
 export function migrate(isOfSite) {
   const last = read("last", LEGACY);
   const hasLegacy = ["last", "own", "theme"].some((name) => read(name, LEGACY) !== null);

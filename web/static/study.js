@@ -1,4 +1,5 @@
-// A worker of the Study sheet. Its first message is the page's compiled module; the others are jobs.
+// A worker of the Experiments dialog. Its first message is the compiled wasm module; the others are
+// jobs.
 import init, { isOfBuild, run_job } from "./hashslot.js?BUILD_OF_THE_SITE";
 
 let started;

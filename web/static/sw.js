@@ -1,11 +1,11 @@
-// Keeps the lab at hand for when there is no network: the files of one build, all of them or none,
-// and nothing else that the server says. The page itself is always asked for first, so a new
-// version is seen at once; it asks for its files by their build, so what is kept of them is right.
+// The service worker for offline use. It caches the files of one build, all or none, and no other
+// responses. The HTML page is fetched network-first, so a new version shows at once; the page
+// requests its files by build id, so their cached copies are never stale.
 const BUILD = "BUILD_OF_THE_SITE";
 // All sites of an origin share their caches, so a name begins with the site's path.
 const SITE = `${new URL(self.registration.scope).pathname} hashslot `;
 const NAME = SITE + BUILD;
-// The first version of this helper kept whatever was asked for, under this name.
+// The cache name of the first version of this service worker, which cached every response.
 const FIRST = "hashslot";
 // Earlier versions used these names for all sites, and delete every cache that begins like them.
 const LEGACY = /^hashslot( [0-9a-f]{16})?$/;
@@ -17,9 +17,9 @@ const LIST = "lessons.html";
 const FILES = ["./", LIST, ...PARTS.map((part) => `${part}?${BUILD}`)];
 // The pictures of the course page are recorded data, without a build id.
 const PICTURES = "stages.json";
-// A site with its own course lists this among its lessons. Other servers' answers are never cached.
+// A site with its own course lists this among its lessons. From other servers it is never cached.
 const WORLDS = "worlds.json";
-// The page asks for a lesson by its checksum, and refuses the text of another build.
+// The app requests a lesson by its checksum, and rejects the text of another build.
 const LESSONS = "LESSONS_OF_THE_SITE".split(" ");
 const PATIENCE_MS = 5000;
 let wasStale = false;
@@ -35,8 +35,8 @@ async function keep() {
   }
 }
 
-// Removes this site's entries from a legacy cache. An entry belongs to the site with the longest
-// address that it begins with.
+// Removes this site's entries from a legacy cache. An entry belongs to the site whose URL is its
+// longest prefix.
 async function leave(name) {
   const { scope } = self.registration;
   const cache = await caches.open(name);
@@ -56,14 +56,14 @@ async function forget(isWanted) {
   }
 }
 
-// Where nothing can be kept, the page works all the same, and so does this helper.
+// If caching fails, both the app and this service worker still work.
 async function install() {
   const page = await caches.match("./", { cacheName: FIRST });
   wasStale = page !== undefined && !(await page.text()).includes(BUILD);
   try {
     await keep().catch(async (error) => {
       if (error.name !== "QuotaExceededError") throw error;
-      // An older build may take the room.
+      // An older build may be using up the quota.
       await forget(() => false);
       await keep();
     });
@@ -78,14 +78,14 @@ addEventListener("install", (event) => {
   self.skipWaiting();
 });
 
-// When storage was full, the first version of this helper showed old pages for ever. What it
-// showed just now is loaded anew; the longer address makes it more than a jump within the page.
+// With full storage, the first version of this service worker served stale pages forever. Reload
+// the pages that it just served; the changed query forces a real load instead of a fragment jump.
 async function takeOver() {
   await self.clients.claim();
   for (const client of wasStale ? await self.clients.matchAll({ type: "window" }) : []) {
     const url = new URL(client.url);
     url.search += "&";
-    // The new page waits for this helper to be active, so the helper does not wait for the page.
+    // Not awaited: the new page waits for this worker's activation, which would deadlock.
     client.navigate(url).catch(() => {});
   }
 }
@@ -101,7 +101,7 @@ async function openPage(request, name) {
   const late = new Promise((found) => setTimeout(found, PATIENCE_MS));
   const fresh = await Promise.race([fetch(request).catch(() => undefined), late]);
   if (fresh && fresh.status < 500) return fresh;
-  // The page says that it is the one that was kept.
+  // Mark the page as served from the cache.
   const text = (await kept.text()).replace("<html", "<html data-kept");
   return new Response(text, { headers: { "Content-Type": "text/html; charset=utf-8" } });
 }

@@ -1,5 +1,5 @@
-// The worker that simulates. Its first message is the page's compiled module. Every later message
-// is a request, and arrives only after the worker has said that it is ready.
+// The worker that runs the simulation. Its first message is the compiled wasm module. Every later
+// message is a request, and is sent only after the worker has reported that it is ready.
 import init, { isOfBuild, start_worker } from "./hashslot.js?BUILD_OF_THE_SITE";
 
 // The page receives error events, but no rejected promises.

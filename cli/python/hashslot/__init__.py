@@ -1,4 +1,4 @@
-"""A simulated Redis Cluster for tests: real clients connect to it, and the test breaks it.
+"""A simulated Redis Cluster for tests: real clients connect to it, and the test injects faults.
 
     from hashslot import Cluster
 
@@ -9,8 +9,8 @@
         cluster.run("30s")
         assert client.get("user:1") == b"alice"
 
-Time passes in the cluster only when the test says so, so 30 seconds take a few milliseconds.
-pytest has the fixture `hashslot`, which gives each test such a cluster.
+Simulated time advances only when the test requests it, so 30 seconds take a few milliseconds.
+The pytest fixture `hashslot` gives each test such a cluster.
 """
 
 from __future__ import annotations
@@ -34,14 +34,14 @@ SLOTS = 16384
 
 
 class Refused(Exception):
-    """The cluster does not do what it was asked for; the text says what to write instead."""
+    """The cluster rejected or failed a request; the message explains how to correct it."""
 
 
 class Cluster:
-    """A cluster of simulated nodes with a port each, until the end of the `with` block.
+    """A cluster of simulated nodes, each on its own port; stopped at the end of the `with` block.
 
     The options are those of `hashslot serve --redis`, as in `Cluster("--masters", "5")`. With
-    `speed="1"`, time passes as on a clock.
+    `speed="1"`, the cluster runs in real time.
     """
 
     def __init__(self, *options: str, speed: str = "0") -> None:
@@ -66,7 +66,7 @@ class Cluster:
         return self.ports[0]
 
     def do(self, line: str) -> list[str]:
-        """Does a step as lessons have it, such as `$ pause 7001`; what it prints."""
+        """Runs a step in lesson syntax, such as `$ pause 7001`, and returns its output."""
         answer = self._ask("POST", "/api/do", {"line": line})
         printed: list[str] = answer["printed"]
         if answer["refused"]:
@@ -74,23 +74,23 @@ class Cluster:
         return printed
 
     def run(self, span: str) -> None:
-        """Lets time pass, as in `run("1.5s")`."""
+        """Advances simulated time, as in `run("1.5s")`."""
         self.do(f"$ run {span}")
 
     def run_until(self, condition: str, within: str = "60s") -> None:
-        """Lets time pass until a condition is true, such as `7004 is master`."""
+        """Advances simulated time until a condition holds, such as `7004 is master`."""
         self.do(f"$ run until {condition} within {within}")
 
     def kill(self, port: int) -> None:
-        """Ends the process of a node: its connections are closed, and new ones are refused."""
+        """Kills the process of a node: its connections are closed, and new ones are refused."""
         self.do(f"$ kill {port}")
 
     def restart(self, port: int) -> None:
-        """Starts a node again that was killed."""
+        """Restarts a node that was killed."""
         self.do(f"$ restart {port}")
 
     def owner(self, key: str) -> int:
-        """The port of the master that has a key."""
+        """Returns the port of the master that owns the key's slot."""
         slot = slot_of(key.encode())
         for arc in self._ask("GET", "/api/stage")["ring"]:
             if arc["slots"]["first"] <= slot <= arc["slots"]["last"] and arc["owner"]:
@@ -98,11 +98,11 @@ class Cluster:
         raise LookupError(f"no node owns the slot {slot} of {key!r}")
 
     def save(self, path: str | os.PathLike[str]) -> None:
-        """Writes the run so far to a file, which `hashslot run` and the page play again."""
+        """Saves the run so far to a file, which `hashslot run` and the web app can replay."""
         Path(path).write_bytes(self._request("GET", "/api/run"))
 
     def close(self) -> None:
-        """Ends the cluster."""
+        """Stops the cluster."""
         self._http.close()
         self._process.terminate()
         self._process.wait()
@@ -136,7 +136,7 @@ class Cluster:
 
 
 def program() -> str:
-    """The program `hashslot`: the one that was installed with this package, or on the path."""
+    """Finds the `hashslot` executable: the one installed with this package, or else on PATH."""
     installed = shutil.which("hashslot", path=sysconfig.get_path("scripts"))
     found = os.environ.get("HASHSLOT") or installed or shutil.which("hashslot")
     if found is None:
@@ -145,7 +145,7 @@ def program() -> str:
 
 
 def slot_of(key: bytes) -> int:
-    """The slot of a key; of a key with a part in braces, only this part counts."""
+    """Returns the hash slot of a key; if the key has a hash tag, only the tag is hashed."""
     _, brace, rest = key.partition(b"{")
     tag, end, _ = rest.partition(b"}")
     return crc_hqx(tag if brace and end and tag else key, 0) % SLOTS

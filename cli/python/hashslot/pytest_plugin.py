@@ -1,6 +1,6 @@
-"""The fixture `hashslot`: a simulated Redis Cluster for each test that asks for one.
+"""The fixture `hashslot`: a simulated Redis Cluster for each test that requests one.
 
-If a test fails, its run is kept in a file: open it in the lab, and go through it step by step.
+If a test fails, its run is saved to a file, which can be opened in the lab and stepped through.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ HAS_FAILED = "_hashslot_has_failed"
 
 @pytest.fixture
 def hashslot_options() -> list[str]:
-    """The options of the cluster; a project, a module or a class may have its own fixture."""
+    """The options of the cluster; override this fixture in a project, module or class."""
     return []
 
 
@@ -28,7 +28,7 @@ def hashslot_options() -> list[str]:
 def hashslot(
     request: pytest.FixtureRequest, tmp_path: Path, hashslot_options: list[str]
 ) -> Iterator[Cluster]:
-    """A cluster of six nodes in which time passes only when the test says so."""
+    """A cluster of six nodes whose time advances only when the test requests it."""
     with Cluster(*hashslot_options) as cluster:
         yield cluster
         if getattr(request.node, HAS_FAILED, False):
@@ -39,7 +39,7 @@ def hashslot(
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
-    """Remembers that a test has failed, for the fixture."""
+    """Records on the test item that the test failed, for the fixture's teardown."""
     report = (yield).get_result()
     if report.when == "call" and report.failed:
         setattr(item, HAS_FAILED, True)

@@ -43,7 +43,7 @@ function mergePlatform() {
   if (data.startsWith(FORMAT)) data.match(ID)?.forEach((id) => finishedIds.add(id));
 }
 
-// If room is short, the ids of removed lessons go first, and then each lesson's second id.
+// If space is short, the ids of removed lessons are dropped first, then each lesson's second id.
 function suspendData(finished) {
   const first = finished.map(({ ids }) => ids[0]);
   let data = FORMAT;

@@ -1,4 +1,4 @@
-// Writes one key after the other with go-redis, and says of each call how it went.
+// Writes keys sequentially with go-redis, and prints the outcome of each command.
 package main
 
 import (

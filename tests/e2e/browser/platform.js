@@ -1,4 +1,4 @@
-// A learning platform with the API of SCORM 1.2. `record` is the saved data of the student.
+// A mock learning platform with the SCORM 1.2 API. `record` is the student's saved data.
 const SUSPEND_DATA_MAX = 4096;
 var record;
 // Every score that was saved in this launch.

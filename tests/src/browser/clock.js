@@ -1,6 +1,6 @@
 // A manual clock for the page: playback advances only when a test calls `manualClock.tick()`.
 window.manualClock ??= (() => {
-  // Shorter timers are bookkeeping, and run by themselves.
+  // Shorter timers are internal bookkeeping, and fire normally.
   const HELD_MIN_MS = 300;
   const { setTimeout: setReal, clearTimeout: clearReal } = window;
   const held = new Map();
@@ -18,7 +18,7 @@ window.manualClock ??= (() => {
   };
   window.clearTimeout = (id) => held.delete(id) || (short.delete(id), clearReal(id));
 
-  // Requests to the simulating worker that have no answer yet.
+  // Tracks the pending requests to the simulation worker.
   const watched = new WeakSet();
   const { postMessage } = Worker.prototype;
   Worker.prototype.postMessage = function (message, ...rest) {

@@ -1,4 +1,4 @@
-// Plays the open lesson on the manual clock, and inspects every picture. Needs clock.js.
+// Plays the open lesson on the manual clock, and inspects every frame. Needs clock.js.
 /* global manualClock */
 window.inspection ??= (() => {
   const one = (selector) => document.querySelector(selector);
@@ -54,7 +54,7 @@ window.inspection ??= (() => {
     if (!all("#primary, #read-on").some(isInView)) yield "the next action is not in view";
   }
 
-  // Does what the lesson waits for. Every answer is the first option, and every goal is given up.
+  // Performs the action that the lesson waits for: chooses the first option, and gives up on goals.
   async function press() {
     const primary = one("#primary");
     if (primary.matches(".skip")) return manualClock.tick();
@@ -69,13 +69,13 @@ window.inspection ??= (() => {
   }
 
   const faults = new Set();
-  // Of each picture: how many steps have their output in the text, and the stage's time in µs.
+  // For each frame: the number of steps whose output is shown, and the stage's time in µs.
   const revealed = [];
 
   return {
-    /** Inspects the present picture. */
+    /** Inspects the current frame. */
     faults: () => [...textFaults(), ...viewFaults()],
-    /** Inspects the next pictures. Resolves to the findings at the lesson's end, and before to null. */
+    /** Inspects the next frames. Resolves to the findings at the lesson's end, or else to null. */
     async play(pictures) {
       await manualClock.settle();
       for (let count = 0; count < pictures; count += 1) {
