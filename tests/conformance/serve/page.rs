@@ -124,7 +124,7 @@ async fn under_load_the_page_draws_a_few_and_stays_at_hand() {
     });";
     let found = page.evaluate(frames).await;
     assert!(found[0].as_u64() > Some(10) && found[1].as_u64() <= Some(7), "{found}");
-    page.click("#tab-events").await;
+    page.press("1").await;
     page.wait_for_text("#dock", "gets MOVED").await;
     is_over.store(true, Ordering::Relaxed);
     let answers = load.join().unwrap();
