@@ -1,9 +1,9 @@
-//! Calls that wait for a key to have something for them.
+//! Blocking commands: timeouts, and blocking on keys.
 //!
-//! The rule (Redis 7.0, `timeout.c: getTimeoutFromObjectOrReply`, `blocked.c`): a call that finds
-//! nothing waits for any of its keys, up to a time; 0 is for ever. When something comes, it is
-//! served with that key alone. A value of another type is an error for a call that comes, but not
-//! for one that waits: it goes on waiting. A time that is too great to be told is a negative one.
+//! The rule (Redis 7.0, `timeout.c: getTimeoutFromObjectOrReply`, `blocked.c`): a command that
+//! finds no data blocks on all its keys until a timeout; 0 means forever. When a key becomes ready,
+//! the command is served from that key alone. A value of the wrong type is an error for a new
+//! command, but a blocked one stays blocked. A timeout too large to represent counts as negative.
 
 use bytes::Bytes;
 
@@ -15,16 +15,15 @@ use super::string::extended::Extended;
 use super::value::Held;
 use super::{Context, Group, Outcome, Reply};
 
-/// In what a timeout is given.
+/// The unit of a timeout argument.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Unit {
-    /// Fractions included.
+    /// Seconds, possibly fractional.
     Seconds,
     Millis,
 }
 
-/// The moment, in milliseconds of unix time, at which a call that takes this timeout waits no
-/// longer; `None` is never.
+/// Parses a timeout argument into a deadline in Unix milliseconds; `None` means block forever.
 pub(super) fn until_ms(
     timeout: &[u8],
     unit: Unit,
@@ -46,14 +45,14 @@ pub(super) fn until_ms(
 }
 
 fn seconds(text: &[u8]) -> Option<f64> {
-    // It is read as a `long double`, which holds more than a double.
+    // Redis parses it as a `long double`, which has a wider range than a double.
     let is_number = parse_double(text).is_some() || Extended::parse(text).is_some();
     is_number.then(|| read_double(text).value)
 }
 
 impl Call<'_> {
-    /// Those of the keys at which to look: all of them; or the one for which the client waited, if
-    /// it holds a value of this type.
+    /// Returns the keys a blocking command should try: all of `keys` on the first attempt; after a
+    /// wake-up only the ready key, if it holds a `T`.
     pub fn ready_keys<T: Held>(&self, keys: &[Bytes]) -> Vec<Bytes> {
         let Some(ready) = &self.context.woken_by else {
             return keys.to_vec();
@@ -62,13 +61,13 @@ impl Call<'_> {
         if fits { vec![ready.clone()] } else { Vec::new() }
     }
 
-    /// Has those who wait for a stream look at it.
+    /// Marks `key` as ready for clients blocked on it by stream commands.
     pub fn wake_readers(&mut self, key: &[u8]) {
         self.context.ready.push((Group::Stream, Bytes::copy_from_slice(key)));
     }
 
-    /// The outcome of a call that found nothing: it waits for any of these keys, and answers with
-    /// `missed` if it may not wait.
+    /// Returns an outcome that blocks the client on `keys` until `until_ms`. `missed` is the reply
+    /// if the client cannot block.
     pub fn wait(&self, keys: &[Bytes], until_ms: Option<i64>, missed: Reply) -> Outcome {
         let waits = Waits { keys: keys.to_vec(), until_ms, again: self.args.clone() };
         Outcome { waits: Some(Box::new(waits)), ..missed.into() }

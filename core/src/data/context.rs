@@ -1,4 +1,4 @@
-//! What a call on the keys needs to know beside them, and what it leaves behind.
+//! The execution context of a data command: its inputs besides the keyspace, and its side effects.
 
 use bytes::Bytes;
 
@@ -8,81 +8,91 @@ use super::outcome::{Outcome, delete};
 use super::{Args, Classes, Dialect, Group, KeyEvent, Sizes};
 use crate::words::{Dice, Time};
 
-/// In which part a server plays when it runs a call.
+/// The replication role in which a command runs, which decides how expired keys are treated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
     /// Deletes expired keys and propagates their DEL.
     Master,
     /// Reads expired keys as missing, and keeps them.
     Replica,
-    /// A replica that runs a call of its master's stream: no key is expired.
+    /// A replica applying its master's replication stream: no key counts as expired.
     Applying,
 }
 
-/// Which keys a call may read.
+/// The keys that a command may read under its user's ACL.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sight {
+    /// Any key.
     AllKeys,
-    /// Only those that it names, since its user may not read all.
+    /// Only the keys among its arguments, because the user lacks read access to all keys.
     NamedKeys,
 }
 
-/// As many databases a server has, unless it is told otherwise.
+/// The default number of databases.
 pub const DATABASES: i64 = 16;
 
-/// What a call needs to know beside the keys, and what it leaves behind.
+/// The execution context of a data command: its inputs besides the keyspace, and the side effects
+/// it collects.
 #[derive(Clone, Debug)]
 pub struct Context {
-    /// The server's own unix clock.
+    /// The current Unix time on the server's clock.
     pub now: Time,
+    /// The replication role in which the command runs.
     pub role: Role,
-    /// How many databases the server has; no key is in another one than the first.
+    /// The configured number of databases; only database 0 ever holds keys.
     pub databases: i64,
+    /// The keys that the command may read.
     pub sight: Sight,
     dialect: &'static Dialect,
+    /// The encoding thresholds and size limits.
     pub sizes: Sizes,
-    /// What is remembered of the uses of keys.
+    /// The kind of access tracking: LRU or LFU.
     pub uses: Uses,
-    /// Whose the small integers are.
+    /// Whether small integers are shared objects.
     pub integers: Integers,
-    /// For commands that choose at random.
+    /// The RNG for commands that choose at random.
     pub dice: Dice,
-    /// Of which events somebody wants to hear.
+    /// The keyspace event classes to record in `events`.
     pub listened: Classes,
-    /// What happened, as far as somebody wants to hear of it.
+    /// The keyspace events emitted so far, limited to the classes in `listened`.
     pub events: Vec<KeyEvent>,
-    /// The key for which the client of this call has waited, if it has; see [`Waits`].
+    /// The ready key that unblocked the client, when a blocked command is retried; see [`Waits`].
     pub woken_by: Option<Bytes>,
-    /// Keys that may have something for those who wait, or nothing ever again, each with the group
-    /// of commands that are to look at it; see [`Waits`].
+    /// Keys signalled as ready (they gained data or were deleted), each with the group of blocked
+    /// commands to retry; see [`Waits`].
     pub ready: Vec<(Group, Bytes)>,
-    /// Keys that this call found expired and deleted.
+    /// Keys that this command found expired and deleted.
     pub(super) expired: Vec<Bytes>,
-    /// What replicas are told of fields that were found expired, with their keys.
+    /// The commands to propagate for expired hash fields, each with its key.
     pub(super) expired_fields: Vec<(Args, Bytes)>,
-    /// Keys that went with their last element, which nobody was told of yet.
+    /// Keys deleted with their last element whose `del` event is still pending.
     pub(super) emptied: Vec<Bytes>,
-    /// How the questions of this call came out.
+    /// The key lookup counters of this command.
     pub seen: Seen,
 }
 
-/// Whether keys that hold the same small integer share it.
+/// Whether keys that hold the same small integer share one object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Integers {
+    /// Small integers are shared objects.
     Shared,
-    /// Each key has its own, which remembers when it was used.
+    /// Each key has its own object, which tracks its own accesses.
     Own,
 }
 
-/// How the questions after keys came out.
+/// Key lookup counters: hits, misses and lazily expired keys.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Seen {
+    /// Lookups that found the key.
     pub hits: u64,
+    /// Lookups that did not find the key.
     pub misses: u64,
+    /// Keys deleted because a lookup found them expired.
     pub expired: u64,
 }
 
 impl Context {
+    /// Creates a context with the defaults of Redis 7.0.
     pub fn new(now: Time, role: Role) -> Context {
         Context {
             now,
@@ -105,7 +115,7 @@ impl Context {
         }
     }
 
-    /// The same with what other versions than 7.0 do otherwise.
+    /// Returns the context with the version-specific behaviour of `dialect`.
     pub fn with_dialect(self, dialect: &'static Dialect) -> Context {
         Context { dialect, ..self }
     }
@@ -121,13 +131,12 @@ impl Context {
         }
     }
 
-    /// The clock in milliseconds, as expiries count.
+    /// The current Unix time in milliseconds.
     pub(super) const fn now_ms(&self) -> i64 {
         self.now.millis() as i64
     }
 
-    /// Whether a key that gets this expiry is to be deleted at once (`expire.c:
-    /// checkAlreadyExpired`).
+    /// Whether setting this expiry deletes the key immediately (`expire.c: checkAlreadyExpired`).
     pub(super) fn is_due(&self, expiry: Expiry) -> bool {
         match self.role {
             Role::Master => expiry.millis() <= self.now_ms(),
@@ -135,7 +144,7 @@ impl Context {
         }
     }
 
-    /// Puts the DELs of the keys found expired before what the call itself propagates.
+    /// Prepends the deletions of expired keys and hash fields to what `outcome` propagates.
     pub(super) fn precede_with_expired(&mut self, mut outcome: Outcome) -> Outcome {
         if !self.expired_fields.is_empty() {
             let (deletes, keys): (Vec<_>, Vec<_>) =

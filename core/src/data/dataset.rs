@@ -1,9 +1,9 @@
-//! What DEBUG tells of the keys: digests that two servers can compare, and the form of a value.
+//! The keyspace side of DEBUG: DIGEST, DIGEST-VALUE, OBJECT and SDSLEN.
 //!
-//! The rule (Redis 7.0, `debug.c: computeDatasetDigest, xorObjectDigest, debugCommand`): the digest
-//! of a key is made of its name, its value and whether it expires; those of all keys are combined
-//! by XOR, so that their order does not matter. Everything is SHA-1, 20 bytes. Without keys all
-//! bytes are zero. Expired keys that nobody deleted yet count.
+//! The rule (Redis 7.0, `debug.c: computeDatasetDigest, xorObjectDigest, debugCommand`): a key's
+//! digest covers its name, its value and whether it has a TTL. The digests of all keys are XORed,
+//! so their order does not matter. Digests are SHA-1, 20 bytes; an empty dataset gives all zeros.
+//! Expired keys that are not yet deleted count.
 
 use std::fmt;
 
@@ -15,24 +15,24 @@ use super::sha1::{DIGEST_BYTES, sha1};
 use super::value::Value;
 use crate::words::Time;
 
-/// A digest that grows by what is taken in.
+/// A SHA-1 accumulator for DEBUG DIGEST.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Mixed([u8; DIGEST_BYTES]);
 
 impl Mixed {
-    /// Takes bytes in so that their order matters (`mixDigest`).
+    /// Adds `bytes` in an order-dependent way (`mixDigest`).
     pub fn mix(&mut self, bytes: &[u8]) {
         self.add(bytes);
         self.0 = sha1(&self.0);
     }
 
-    /// Takes bytes in so that their order does not matter (`xorDigest`).
+    /// Adds `bytes` in an order-independent way (`xorDigest`).
     pub fn add(&mut self, bytes: &[u8]) {
         let other = sha1(bytes);
         self.0 = std::array::from_fn(|place| self.0[place] ^ other[place]);
     }
 
-    /// Takes in another digest so that the order does not matter.
+    /// Adds another digest in an order-independent way.
     pub fn add_digest(&mut self, other: Mixed) {
         self.add(&other.0);
     }
@@ -44,11 +44,11 @@ impl fmt::Display for Mixed {
     }
 }
 
-/// The digest of all keys, in hexadecimal digits.
+/// Returns the DEBUG DIGEST of the keyspace, in hex.
 pub fn dataset_digest(keyspace: &Keyspace) -> String {
     let mut all = Mixed::default();
     if !keyspace.is_empty() {
-        // The number of the only database.
+        // The index of the only database.
         all.mix(&0_u32.to_be_bytes());
     }
     for (key, value, expiry) in keyspace.iter() {
@@ -60,7 +60,7 @@ pub fn dataset_digest(keyspace: &Keyspace) -> String {
     all.to_string()
 }
 
-/// The digest of one value; zeros if there is none.
+/// Returns the DEBUG DIGEST-VALUE of `key`, in hex; zeros if the key is missing.
 pub fn value_digest(keyspace: &Keyspace, key: &[u8]) -> String {
     let mut digest = Mixed::default();
     if let Some(value) = keyspace.get_stored(key) {
@@ -76,7 +76,7 @@ fn take_in(digest: &mut Mixed, value: &Value, expiry: Option<Expiry>) {
     }
 }
 
-/// The line of DEBUG OBJECT: where a value lies and in which form; `None` without such a key.
+/// Returns the DEBUG OBJECT reply for `key`; `None` if the key is missing.
 pub fn object_line(keyspace: &Keyspace, key: &[u8], now: Time) -> Option<String> {
     let value = keyspace.get_stored(key)?;
     let (used, _) = keyspace.peek(key)?;
@@ -94,7 +94,8 @@ pub fn object_line(keyspace: &Keyspace, key: &[u8], now: Time) -> Option<String>
     ))
 }
 
-/// The line of DEBUG SDSLEN: how long a key and its text are, and what memory they take.
+/// Returns the DEBUG SDSLEN reply for `key`: the lengths and allocation sizes of the key and its
+/// string value.
 pub fn lengths_line(keyspace: &Keyspace, key: &[u8]) -> Result<String, Reply> {
     let value = keyspace.get_stored(key).ok_or_else(|| Reply::error("ERR no such key"))?;
     let text = value.text().filter(|_| value.encoding() != "int");
@@ -115,7 +116,7 @@ mod tests {
 
     use super::*;
 
-    /// What a real server answered.
+    /// The expected digests come from a real server.
     #[test]
     fn digests_are_those_of_the_real_server() {
         let mut keyspace = Keyspace::new();

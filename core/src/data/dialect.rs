@@ -1,65 +1,68 @@
-//! What commands about keys do otherwise in some versions.
+//! Version-specific behaviour of data commands.
 //!
-//! The commands follow Redis 7.0. Where another version answers differently, the command asks for a
-//! field here. Whole commands that only some versions have stand in tables of their own, which the
-//! server's profile names.
+//! The commands follow Redis 7.0. Where another version replies differently, the handler checks a
+//! field here. Commands that exist only in some versions have separate tables, selected by the
+//! server's profile.
 
 use super::{format_double, shortest_double};
 
-/// Which texts SORT takes for numbers.
+/// The number syntax that SORT accepts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum SortedNumbers {
-    /// Also those in hexadecimal digits, and no text at all is 0.
+    /// Whatever `strtod` accepts, including hexadecimal; the empty string is 0.
     #[default]
     AsInC,
     DecimalOrNothing,
     Decimal,
 }
 
-/// The differences of one version.
+/// The behaviour of data commands in one server version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Dialect {
-    /// Doubles have as few digits as are needed to read them again.
+    /// Doubles are formatted with the fewest digits that round-trip.
     pub shortest_doubles: bool,
-    /// The same holds for places on a map.
+    /// Geo coordinates are formatted with the fewest digits that round-trip.
     pub shortest_places: bool,
-    /// Small lists and sets are kept as one piece.
+    /// Small lists and sets use the listpack encoding.
     pub packs_small_values: bool,
-    /// The version of the format in which DUMP writes, and the greatest that RESTORE reads.
+    /// The RDB version that DUMP writes, and the highest that RESTORE accepts.
     pub dump_version: u16,
-    /// SCAN refuses a type that there is not.
+    /// SCAN rejects an unknown TYPE.
     pub types_are_known: bool,
-    /// SCAN for the type `none` names the keys that it finds expired.
+    /// SCAN with `TYPE none` returns the keys that it finds expired.
     pub expired_keys_are_none: bool,
-    /// A key that gets a time that is over counts as expired, and SET does not set it.
+    /// Setting an expiry in the past emits `expired` instead of `del`, and SET does not store the
+    /// key.
     pub past_times_expire: bool,
-    /// The options of HEXPIRE and its kin may come more than once.
+    /// The options of the HEXPIRE family may be repeated.
     pub field_options_repeat: bool,
-    /// SET has the option IFEQ.
+    /// SET supports the IFEQ option.
     pub sets_if_equal: bool,
-    /// GETEX looks at the time before it looks for the key.
+    /// GETEX validates the expiry before it looks up the key.
     pub times_come_first: bool,
-    /// A group that is behind all that a stream has left lacks just that.
+    /// The lag of a consumer group that is behind the stream's first entry is the stream's length.
     pub lag_counts_the_rest: bool,
-    /// All that was deleted counts when it is told what a group has read.
+    /// A consumer group's `entries-read` and lag take every deleted entry into account.
     pub minds_all_gaps: bool,
-    /// Which texts SORT takes for numbers.
+    /// The number syntax that SORT accepts.
     pub sorted_numbers: SortedNumbers,
-    /// No text at all is no cursor, and blanks may stand before one.
+    /// An empty SCAN cursor is invalid, and leading whitespace is allowed.
     pub cursors_are_numbers: bool,
-    /// LPOS and LREM refuse the one number that has no opposite.
+    /// LPOS and LREM reject `i64::MIN`, which cannot be negated.
     pub ranks_have_opposites: bool,
-    /// BITCOUNT and BITPOS look at their options before they look for the key.
+    /// BITCOUNT and BITPOS parse their options before they look up the key.
     pub bit_options_come_first: bool,
-    /// BITCOUNT may be told where to begin, and not where to end.
+    /// BITCOUNT accepts a start without an end.
     pub bits_may_have_no_end: bool,
-    /// A consumer is there as soon as it asks, and it is known when it last got something.
+    /// A stream consumer is created even by a read or claim that returns nothing, and its active
+    /// time is tracked.
     pub consumers_are_noted: bool,
-    /// XSETID keeps the greatest id that was deleted in mind.
+    /// XSETID rejects an ID below the stream's `max-deleted-entry-id`.
     pub deleted_ids_are_kept: bool,
 }
 
 impl Dialect {
+    /// The behaviour of Redis 7.0.
     pub const REDIS_7_0: Dialect = Dialect {
         shortest_doubles: false,
         shortest_places: false,
@@ -82,6 +85,7 @@ impl Dialect {
         deleted_ids_are_kept: false,
     };
 
+    /// The behaviour of Redis 8.0.
     pub const REDIS_8_0: Dialect = Dialect {
         shortest_doubles: true,
         shortest_places: true,
@@ -99,6 +103,7 @@ impl Dialect {
         ..Dialect::REDIS_7_0
     };
 
+    /// The behaviour of Valkey 8.1.
     pub const VALKEY_8_1: Dialect = Dialect {
         shortest_places: false,
         lag_counts_the_rest: false,
@@ -111,6 +116,7 @@ impl Dialect {
         ..Dialect::REDIS_8_0
     };
 
+    /// The behaviour of Valkey 9.
     pub const VALKEY_9: Dialect = Dialect {
         dump_version: 80,
         sorted_numbers: SortedNumbers::Decimal,
@@ -119,7 +125,7 @@ impl Dialect {
         ..Dialect::VALKEY_8_1
     };
 
-    /// A double in its digits.
+    /// Formats a double as this version does.
     pub(super) fn double(&self, value: f64) -> String {
         if self.shortest_doubles { shortest_double(value) } else { format_double(value) }
     }

@@ -1,18 +1,17 @@
-//! Doubles as C reads them.
+//! Parsing of doubles, compatible with C's `strtod`.
 //!
-//! The rule (C11, `strtod`, which Redis calls for scores and weights): there may be white space in
-//! front; then come a sign, and digits with a point and an exponent, each of which may be missing.
-//! After `0x` the digits are hexadecimal, and the exponent is one of two. `inf`, `infinity` and
-//! `nan` are numbers too, in any case. Whatever follows is left over. A text that does not begin
-//! with a number is 0, and all of it is left over.
+//! The rule (C11, `strtod`, which Redis calls for scores and weights): optional leading whitespace,
+//! an optional sign, then digits with an optional point and exponent. After `0x` the digits are
+//! hexadecimal and the exponent is binary. `inf`, `infinity` and `nan` are accepted in any case.
+//! Trailing bytes are left unparsed. Input that does not start with a number yields 0 and is left
+//! unparsed entirely.
 //!
-//! Of an argument that is to be a double, nothing may be left over and nothing may stand in front;
-//! what is too great, or too small to be more than 0, is refused, and so is `nan` (Redis 7.0,
-//! `util.c: string2d`).
+//! A double argument must have neither leading whitespace nor trailing bytes. Overflow, underflow
+//! to 0 and `nan` are rejected (Redis 7.0, `util.c: string2d`).
 
 use super::Reply;
 
-/// What was read from the front of a text.
+/// The result of `strtod`: the value, the unparsed rest and the range status.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Read<'a> {
     pub value: f64,
@@ -20,14 +19,14 @@ pub(super) struct Read<'a> {
     pub range: Range,
 }
 
-/// Whether a double can hold what the digits say (`ERANGE`).
+/// Whether the parsed number is within the range of a double (`ERANGE` if not).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Range {
     Within,
     Beyond,
 }
 
-/// Reads the number at the front of a text.
+/// Parses the number at the start of `text`, like `strtod`.
 pub(super) fn read_double(text: &[u8]) -> Read<'_> {
     let spaces = text.iter().take_while(|byte| is_space(byte)).count();
     let (sign, unsigned) = match &text[spaces..] {
@@ -42,7 +41,7 @@ pub(super) fn read_double(text: &[u8]) -> Read<'_> {
     }
 }
 
-/// Reads an argument that is a double and nothing else.
+/// Parses all of `text` as a double, like Redis's `string2d`.
 pub(super) fn parse_double(text: &[u8]) -> Option<f64> {
     let Read { value, rest, range } = read_double(text);
     let is_whole = !text.is_empty() && !is_space(&text[0]) && rest.is_empty();
@@ -50,7 +49,7 @@ pub(super) fn parse_double(text: &[u8]) -> Option<f64> {
     (is_whole && !is_lost && !value.is_nan()).then_some(value)
 }
 
-/// The same, or the error that Redis answers with.
+/// Parses a double argument; the error is Redis's "not a valid float" reply.
 pub(super) fn double_argument(text: &[u8]) -> Result<f64, Reply> {
     parse_double(text).ok_or_else(|| Reply::error("ERR value is not a valid float"))
 }
@@ -80,7 +79,7 @@ fn hexadecimal(text: &[u8]) -> Option<Read<'_>> {
     let digits = digits_len(text, u8::is_ascii_hexdigit)?;
     let len = digits + exponent_len(&text[digits..], b'p');
     let spelled = std::str::from_utf8(text[digits..len].get(1..).unwrap_or_default()).ok()?;
-    // No exponent is 0; one that is no 32-bit number is beyond all doubles.
+    // A missing exponent is 0; one that overflows `i32` is out of range for any double.
     let beyond = if spelled.starts_with('-') { -EXPONENT_MAX } else { EXPONENT_MAX };
     let mut exponent = if spelled.is_empty() { 0 } else { spelled.parse().unwrap_or(beyond) };
     exponent = exponent.clamp(-EXPONENT_MAX, EXPONENT_MAX);
@@ -101,10 +100,10 @@ fn hexadecimal(text: &[u8]) -> Option<Read<'_>> {
     Some(ranged(scaled(mantissa as f64, exponent), &text[..digits], &text[len..]))
 }
 
-/// More than the exponent of any double.
+/// A bound above the exponent of any double.
 const EXPONENT_MAX: i32 = 100_000;
 
-/// A value times a power of two.
+/// Returns `value * 2^exponent`, like `ldexp`.
 fn scaled(mut value: f64, mut exponent: i32) -> f64 {
     const STEP_MAX: i32 = 1_000;
     const BIAS: i32 = 1_023;
@@ -122,7 +121,7 @@ fn ranged<'a>(value: f64, digits: &[u8], rest: &'a [u8]) -> Read<'a> {
     Read { value, rest, range }
 }
 
-/// How many bytes the digits take with the point among them; `None` if there is no digit.
+/// Returns the length of the leading digits, including a point; `None` if there is no digit.
 fn digits_len(text: &[u8], is_digit: fn(&u8) -> bool) -> Option<usize> {
     let digits = |text: &[u8]| text.iter().take_while(|byte| is_digit(byte)).count();
     let whole = digits(text);
@@ -131,7 +130,7 @@ fn digits_len(text: &[u8], is_digit: fn(&u8) -> bool) -> Option<usize> {
     (whole + part.unwrap_or(0) > 0).then_some(len)
 }
 
-/// How many bytes the exponent takes that this letter announces; 0 if it has no digits.
+/// Returns the length of the exponent introduced by `letter`; 0 if it has no digits.
 fn exponent_len(text: &[u8], letter: u8) -> usize {
     let [first, rest @ ..] = text else { return 0 };
     let sign = usize::from(matches!(rest.first(), Some(b'+' | b'-')));
@@ -148,7 +147,7 @@ fn split_at_point(digits: &[u8]) -> (&[u8], &[u8]) {
 mod tests {
     use super::*;
 
-    /// What `strtod` of glibc answers.
+    /// The expected values come from glibc's `strtod`.
     #[test]
     fn doubles_are_read_as_in_c() {
         for (text, value, rest) in [
@@ -199,7 +198,7 @@ mod tests {
         assert_eq!(read_double(b"0e400").range, Range::Within);
     }
 
-    /// As the real server answers to `ZADD k INCR x m`.
+    /// The expected values come from a real server's replies to `ZADD k INCR x m`.
     #[test]
     fn an_argument_is_a_double_and_nothing_else() {
         for (text, value) in [

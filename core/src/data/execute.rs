@@ -1,14 +1,15 @@
-//! One call on one server: from arguments to an [`Outcome`].
+//! Command execution on one server: from arguments to an [`Outcome`].
 //!
-//! The rule (Redis 7.0, `server.c: processCommand`, `call`; `db.c: expireIfNeeded`): a command that
-//! touches a key first asks whether the key is expired.
-//! 1. A key that is not expired is there.
-//! 2. For the stream from one's own master no key is expired: the master decides, and says DEL.
+//! The rule (Redis 7.0, `server.c: processCommand`, `call`; `db.c: expireIfNeeded`): every key
+//! lookup first checks whether the key has expired.
+//! 1. A key that has not expired exists.
+//! 2. For commands from the replication stream no key is expired: the master decides, and sends
+//!    DEL.
 //! 3. A replica reads an expired key as missing and keeps it.
-//! 4. A master deletes it and propagates DEL, before whatever the command itself propagates.
+//! 4. A master deletes it and propagates DEL, before anything the command itself propagates.
 //!
-//! All that a call propagates goes to replicas as one transaction (MULTI, EXEC) when it is more
-//! than one command, except after commands that look at keys they do not name.
+//! If a command propagates more than one command, they are wrapped in MULTI/EXEC, unless it may
+//! touch arbitrary keys.
 
 use bytes::{Bytes, BytesMut};
 
@@ -22,22 +23,23 @@ use super::{
     rows, unknown_command, unknown_subcommand,
 };
 
-/// A call under way.
+/// A command being executed: its arguments and the state it runs on.
 pub(super) struct Call<'a> {
     pub keyspace: &'a mut Keyspace,
     pub context: &'a mut Context,
-    /// That of the command.
+    /// The command's spec.
     pub spec: &'a Spec,
-    /// The first is the command's name.
+    /// The arguments, starting with the command name.
     pub args: &'a Args,
 }
 
-/// What a row's function does with a call whose arity is right; `Err` is an error reply, after
-/// which nothing of the call has happened.
+/// The result of a command handler. `Err` is an error reply, and means that the command had no
+/// effect.
 pub(super) type Done = Result<Outcome, Reply>;
 
 impl Call<'_> {
-    /// Whether the key is there, after the question whether it is expired.
+    /// Whether `key` exists, after lazy expiry. Counts a hit or a miss and updates the key's
+    /// LRU/LFU data.
     pub fn exists(&mut self, key: &[u8]) -> bool {
         if let Some(used) = self.find(key) {
             self.use_key(key, used);
@@ -51,7 +53,7 @@ impl Call<'_> {
         false
     }
 
-    /// The key is used once more, if the command is one that uses keys.
+    /// Updates the key's LRU/LFU data, unless the command does not touch keys.
     fn use_key(&mut self, key: &[u8], used: Used) {
         let Context { uses, now, dice, .. } = &mut *self.context;
         let is_known = *uses == Uses::Last && used == self.keyspace.used_now();
@@ -60,7 +62,7 @@ impl Call<'_> {
         }
     }
 
-    /// Whether somebody wanted to read the key that the last question was after.
+    /// Whether the latest lookup was a read, so that its miss emits `keymiss`.
     fn is_missed(&self) -> bool {
         let Seen { hits, misses, .. } = self.context.seen;
         !self.spec.flags.contains(Flags::LOOKS_ASIDE)
@@ -71,7 +73,7 @@ impl Call<'_> {
             }
     }
 
-    /// What is remembered of the uses of the key, if it is there.
+    /// Applies lazy expiry to `key` and returns its LRU/LFU data if it still exists.
     fn find(&mut self, key: &[u8]) -> Option<Used> {
         if self.keyspace.hash_with_due_fields(self.context.now).is_some() {
             expire_fields(self.keyspace, self.context);
@@ -94,23 +96,23 @@ impl Call<'_> {
         }
     }
 
-    /// The key's value, after the question whether it is expired.
+    /// Returns the value of `key`, after lazy expiry.
     pub fn lookup(&mut self, key: &[u8]) -> Option<&Value> {
         if self.exists(key) { self.keyspace.get_stored(key) } else { None }
     }
 
-    /// The same, of a key that holds a string; the error is that it holds something else.
+    /// Returns the string value of `key`, after lazy expiry; WRONGTYPE if it holds another type.
     pub fn text(&mut self, key: &[u8]) -> Result<Option<&Bytes>, Reply> {
         self.lookup(key).map(|value| value.text().ok_or_else(wrong_type)).transpose()
     }
 
-    /// The same, of a key that holds a value of this type.
+    /// Returns the value of `key` as a `T`, after lazy expiry; WRONGTYPE if it holds another type.
     pub fn get<T: Held>(&mut self, key: &[u8]) -> Result<Option<&T>, Reply> {
         self.lookup(key).map(|value| T::of(value).ok_or_else(wrong_type)).transpose()
     }
 
-    /// Changes the value of a key in place, if there is one. If nothing is left in it, its key
-    /// goes.
+    /// Modifies the value of `key` in place; `None` if the key is missing. Deletes the key if the
+    /// value becomes empty.
     pub fn change<T: Held, R>(
         &mut self,
         key: &Bytes,
@@ -119,7 +121,7 @@ impl Call<'_> {
         if self.exists(key) { self.change_stored(key, change).map(Some) } else { Ok(None) }
     }
 
-    /// The same, of one that was just found.
+    /// Modifies the value of a key known to exist, and deletes the key if the value becomes empty.
     fn change_stored<T: Held, R>(
         &mut self,
         key: &Bytes,
@@ -137,7 +139,8 @@ impl Call<'_> {
         Ok(changed)
     }
 
-    /// The same, of a value that is made if there is none. What fails makes no key.
+    /// Modifies the value of `key` in place, starting from an empty `T` if it is missing. An error
+    /// creates no key.
     pub fn change_or_make<T: Held, R>(
         &mut self,
         key: &Bytes,
@@ -154,7 +157,7 @@ impl Call<'_> {
         Ok(changed)
     }
 
-    /// Puts a value under a key, in the place of whatever was there, without a time to live.
+    /// Sets `key` to `value`, replacing any old value and clearing its TTL.
     pub fn store(&mut self, key: &Bytes, value: Value) {
         let Seen { hits, misses, .. } = self.context.seen;
         match self.find(key) {
@@ -174,7 +177,7 @@ impl Call<'_> {
         self.keyspace.insert(key.clone(), value);
     }
 
-    /// The same, but the time to live stays.
+    /// Sets `key` to `value`, keeping its TTL.
     pub fn update(&mut self, key: &Bytes, value: Value) {
         if self.find(key).is_some() {
             self.give_way(key);
@@ -184,14 +187,14 @@ impl Call<'_> {
         }
     }
 
-    /// Another value comes in the place of this one.
+    /// Wakes blocked readers if the value about to be overwritten is a stream with consumer groups.
     fn give_way(&mut self, key: &[u8]) {
         if self.keyspace.get_stored(key).is_some_and(Value::has_groups) {
             self.wake_readers(key);
         }
     }
 
-    /// Takes a key out, expired or not; its value, if it was there.
+    /// Deletes `key`, expired or not, and returns its value.
     pub fn remove(&mut self, key: &[u8]) -> Option<Value> {
         let removed = self.keyspace.remove(key);
         if removed.as_ref().is_some_and(Value::has_groups) {
@@ -200,8 +203,8 @@ impl Call<'_> {
         removed
     }
 
-    /// Changes the bytes of a string in place, or of an empty one if there is none, and keeps the
-    /// time to live.
+    /// Modifies the string at `key` in place, starting from an empty one if it is missing. Keeps
+    /// the TTL.
     pub fn change_text<R>(
         &mut self,
         key: &Bytes,
@@ -211,7 +214,7 @@ impl Call<'_> {
         let take = |value: &mut Value| value.text_mut().map(std::mem::take);
         let stored = self.keyspace.change(key, take).flatten().filter(|_| is_there);
         let stored = stored.unwrap_or_default();
-        // Whoever holds a snapshot keeps the old bytes.
+        // Copy on write: snapshots keep the old bytes.
         let own = stored.try_into_mut();
         let mut text = own.unwrap_or_else(|shared| BytesMut::from(&shared[..]));
         let changed = change(&mut text);
@@ -219,8 +222,8 @@ impl Call<'_> {
         Ok(changed)
     }
 
-    /// Says what happened to a key, after it has. That it went because nothing was left in it
-    /// follows by itself.
+    /// Emits a keyspace event for `key`, followed by `del` if the command emptied and deleted the
+    /// key.
     pub fn notify(&mut self, class: Classes, name: &'static str, key: &Bytes) {
         self.context.tell(class, name, key);
         if let Some(at) = self.context.emptied.iter().position(|emptied| emptied == key) {
@@ -229,23 +232,24 @@ impl Call<'_> {
         }
     }
 
-    /// The outcome of a call that changed these keys and goes to replicas as it is.
+    /// Returns an outcome that marks the `touched` keys as modified and propagates the command
+    /// verbatim.
     pub fn changed(&self, reply: Reply, touched: Vec<Bytes>) -> Outcome {
         Outcome { reply, propagate: vec![self.args.clone()], touched, waits: None }
     }
 }
 
-/// The error of a command that asks a key for what its type does not have.
+/// Returns the WRONGTYPE error.
 pub(super) fn wrong_type() -> Reply {
     Reply::error("WRONGTYPE Operation against a key holding the wrong kind of value")
 }
 
-/// Which questions of a call are those of somebody who reads (Redis 7.0, `db.c: lookupKeyRead`).
+/// Which of a command's key lookups count as reads (Redis 7.0, `db.c: lookupKeyRead`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Reads {
-    /// Of a command that reads, or that makes a value of others.
+    /// Every lookup: the command is read-only or computes a value from other keys.
     All,
-    /// Of one that writes but gives the old value, or copies it.
+    /// Only the first lookup: the command writes, but returns or copies the old value.
     First,
     Nothing,
 }
@@ -262,7 +266,8 @@ impl Reads {
     }
 }
 
-/// What of the questions of a call counts as hits and misses.
+/// Reduces a command's lookup counters to those that count as `keyspace_hits` and
+/// `keyspace_misses`.
 pub fn counted(spec: &Spec, args: &[Bytes], seen: Seen) -> Seen {
     match Reads::of(spec, args) {
         Reads::All => seen,
@@ -274,7 +279,7 @@ pub fn counted(spec: &Spec, args: &[Bytes], seen: Seen) -> Seen {
     }
 }
 
-/// Runs a call, whose first argument is the command's name, from the checks on.
+/// Looks up the command named by `args[0]`, checks its arity and runs it.
 pub fn execute(keyspace: &mut Keyspace, context: &mut Context, args: &[Bytes]) -> Outcome {
     let name = args.first().expect("a call has a name");
     let found = row(name).or_else(|| args.get(1).and_then(|below| row_of(name, below)));
@@ -287,7 +292,7 @@ pub fn execute(keyspace: &mut Keyspace, context: &mut Context, args: &[Bytes]) -
     }
 }
 
-/// The error of a call that is in no table.
+/// Returns the error for an unknown command or subcommand, or for a missing subcommand.
 fn unknown(args: &[Bytes]) -> Reply {
     let parent = |row: &'static Row| row.name.split_once('|').map(|(parent, _)| parent);
     let named = |name: &&str| args[0].eq_ignore_ascii_case(name.as_bytes());
@@ -300,12 +305,12 @@ fn unknown(args: &[Bytes]) -> Reply {
     Spec { name, ..Spec::BLANK }.wrong_arity()
 }
 
-/// Deletes at most `budget` expired keys, the longest expired first, as a server does ten times
-/// each second; only a master does.
+/// Runs one active expiry cycle (ten per second in Redis): on a master, deletes up to `budget`
+/// expired keys, earliest expiry first.
 ///
-/// Redis (7.0, `expire.c: activeExpireCycle`) draws keys at random and stops when few of them were
-/// expired, so that keys may outlive their time by a little more; we go by the order of expiry.
-/// The DELs are propagated one by one, never as a transaction.
+/// Redis (7.0, `expire.c: activeExpireCycle`) samples keys at random and stops when few of them are
+/// expired, so keys may linger a little longer there; we go in expiry order. The DELs are
+/// propagated one by one, never as a transaction.
 pub fn active_expire(keyspace: &mut Keyspace, context: &mut Context, budget: usize) -> Outcome {
     if context.role == Role::Master {
         expire_fields(keyspace, context);

@@ -1,12 +1,13 @@
-//! Times to live.
+//! TTL commands: EXPIRE, TTL, PERSIST and their variants.
 //!
 //! The rule (Redis 7.0, `expire.c: expireGenericCommand`, `ttlGenericCommand`): the options are
-//! checked first, then the time, and only then the key. A time that is already over deletes the key
-//! (on a replica it is only noted: the master will say DEL). NX wants a key without a time to live,
-//! XX one with it, GT a later moment than before and LT an earlier one, where no time to live is
-//! later than any. TTL rounds to the nearest second; -1 says no time to live, -2 no key.
+//! checked first, then the time, and only then the key. A time in the past deletes the key (a
+//! replica only stores it and waits for the master's DEL). NX requires a key without a TTL, XX one
+//! with a TTL, GT a later expiry than the current one and LT an earlier one; no TTL counts as
+//! infinite. TTL rounds to the nearest second; -1 means no TTL, -2 no key.
 //!
-//! What goes to replicas is the moment: EXPIRE becomes PEXPIREAT with the options as given, or DEL.
+//! Expiries are propagated as absolute times: EXPIRE becomes PEXPIREAT with the same options, or
+//! DEL.
 
 use bytes::Bytes;
 
@@ -16,7 +17,7 @@ use super::outcome::delete;
 use super::string::{READ_FAST, STRING, WRITE_FAST};
 use super::{Args, Classes, Context, Expiry, Group, KeyUse, Outcome, Reply, Row, Spec, c_text};
 
-/// What commands that set a time have in common.
+/// The defaults for the specs of commands that set a TTL.
 const SETS_TIME: Spec = Spec {
     arity: -3,
     flags: WRITE_FAST,
@@ -25,7 +26,7 @@ const SETS_TIME: Spec = Spec {
     ..STRING
 };
 
-/// What commands that tell a time have in common.
+/// The defaults for the specs of commands that return a TTL.
 const TELLS_TIME: Spec = Spec {
     arity: 2,
     flags: READ_FAST,
@@ -125,7 +126,7 @@ pub(super) const ROWS: &[Row] = &[
     },
 ];
 
-/// The four ways to name a moment.
+/// The form of an expiry argument: relative or absolute, in seconds or milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum TimeForm {
     InSeconds,
@@ -135,7 +136,7 @@ pub(super) enum TimeForm {
 }
 
 impl TimeForm {
-    /// The form that an option of SET or GETEX announces.
+    /// Returns the form selected by EX, PX, EXAT or PXAT.
     pub(super) fn of_option(word: &[u8]) -> Option<TimeForm> {
         match word.to_ascii_uppercase().as_slice() {
             b"EX" => Some(TimeForm::InSeconds),
@@ -146,7 +147,7 @@ impl TimeForm {
         }
     }
 
-    /// The moment that an amount in this form means, unless it is beyond 64 bits.
+    /// Converts `amount` to an absolute expiry; `None` on overflow.
     pub(super) fn expiry(self, amount: i64, context: &Context) -> Option<Expiry> {
         let unit_ms = match self {
             TimeForm::InSeconds | TimeForm::AtSeconds => 1_000,
@@ -165,7 +166,7 @@ impl TimeForm {
     }
 }
 
-/// Under which condition a time is set.
+/// The NX, XX, GT and LT options of EXPIRE.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Conditions {
     if_none: bool,
@@ -210,7 +211,7 @@ impl Conditions {
     }
 }
 
-/// Deletes a key whose new time is already over, and returns what replicas are told.
+/// Deletes a key whose new expiry is in the past, and returns the DEL to propagate.
 pub(super) fn end(call: &mut Call, key: &Bytes) -> Args {
     call.remove(key);
     match call.context.dialect().past_times_expire {
@@ -248,12 +249,13 @@ pub(super) fn left(at: Expiry, now_ms: i64) -> i64 {
     at.millis().saturating_sub(now_ms).max(0)
 }
 
-/// The nearest second. The sum may take all 64 bits.
+/// Rounds milliseconds to the nearest second, in `u64` so that the addition cannot overflow.
 pub(super) fn in_seconds(millis: i64) -> i64 {
     ((millis.max(0) as u64 + 500) / 1_000) as i64
 }
 
-/// Answers with what `tell` makes of the moment when the key expires and of the present one.
+/// Replies with a function of the key's expiry and the current time; -1 without a TTL, -2 without
+/// the key.
 fn tell_time(call: &mut Call, tell: fn(Expiry, i64) -> i64) -> Done {
     let key = &call.args[1];
     if !call.exists(key) {

@@ -5,8 +5,8 @@
 //! is. A class that is never closed ends with the pattern. An empty text matches only the empty
 //! pattern, even where `*` would match nothing (KEYS itself takes the pattern `*` for "all").
 //!
-//! Redis recurses at each `*` and gives up early when the rest cannot match any more; going back
-//! to the last `*` alone decides the same without recursion, in at most |pattern| x |text| steps.
+//! Redis recurses at each `*` and gives up early when the rest cannot match. Backtracking to the
+//! last `*` alone gives the same result without recursion, in at most |pattern| x |text| steps.
 
 /// Whether the whole text matches the pattern.
 pub fn glob_matches(pattern: &[u8], text: &[u8]) -> bool {
@@ -14,8 +14,8 @@ pub fn glob_matches(pattern: &[u8], text: &[u8]) -> bool {
         return pattern.is_empty();
     }
     let (mut p, mut t) = (0, 0);
-    // Where the pattern goes on after the last star, and the first byte of the text not yet
-    // given to that star.
+    // The backtrack point: the pattern position after the last star, and the first text byte that
+    // the star has not consumed.
     let mut star: Option<(usize, usize)> = None;
     while t < text.len() {
         if pattern.get(p) == Some(&b'*') {
@@ -37,7 +37,8 @@ pub fn glob_matches(pattern: &[u8], text: &[u8]) -> bool {
     pattern[p..].iter().all(|&byte| byte == b'*')
 }
 
-/// How many bytes of the pattern's start match this byte, or `None` if they do not.
+/// Matches the first pattern element against `byte`; returns the element's length, or `None` on a
+/// mismatch.
 fn match_one(pattern: &[u8], byte: u8) -> Option<usize> {
     match *pattern {
         [] => None,
@@ -51,8 +52,8 @@ fn match_one(pattern: &[u8], byte: u8) -> Option<usize> {
     }
 }
 
-/// Whether the byte is in the class whose opening bracket was just read, and the class's width
-/// with its closing bracket.
+/// Matches `byte` against the class after an opening bracket. Returns whether it matched, and the
+/// class's length including the closing bracket.
 fn match_class(class: &[u8], byte: u8) -> (bool, usize) {
     let negated = class.first() == Some(&b'^');
     let mut at = usize::from(negated);

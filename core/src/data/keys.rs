@@ -1,12 +1,12 @@
-//! Commands on keys of any type: which are there, and away with them.
+//! Generic key commands: DEL, UNLINK, EXISTS, TOUCH, TYPE, KEYS and SCAN.
 //!
-//! The rule (Redis 7.0, `db.c`): DEL and UNLINK propagate as given if they deleted anything. KEYS
-//! leaves out expired keys without deleting them, SCAN deletes those it comes upon. SCAN looks at
-//! about COUNT keys, then drops those that do not match, so that a page may be empty before the
-//! iteration ends; whatever is there from its beginning to its end is returned.
+//! The rule (Redis 7.0, `db.c`): DEL and UNLINK are propagated verbatim if they deleted anything.
+//! KEYS skips expired keys without deleting them; SCAN deletes those it visits. SCAN visits about
+//! COUNT keys and then filters them, so a page may be empty before the iteration ends. Every key
+//! that exists throughout the iteration is returned.
 //!
-//! How we differ: Redis goes through its hash table, in an order that changes from process to
-//! process; we go from the newest key to the oldest, and every page has exactly COUNT candidates.
+//! How we differ: Redis walks its hash table, in an order that varies between processes; we go from
+//! the newest key to the oldest, and every page has exactly COUNT candidates.
 
 use super::execute::{Call, Done};
 use super::glob_matches;
@@ -14,7 +14,7 @@ use super::scan::{ScanOptions, Scanned, matches_all, page_reply, read_cursor};
 use super::string::{READ_FAST, STRING, WRITE_FAST};
 use super::{Categories, Classes, Flags, Group, KeySpec, KeyUse, Reply, Role, Row, Spec, Value};
 
-/// What commands on the keys that they name have in common.
+/// The defaults for the specs of commands whose arguments are all keys.
 const NAMED: Spec = Spec {
     arity: -2,
     keys: KeySpec::ALL,
@@ -24,7 +24,7 @@ const NAMED: Spec = Spec {
     ..STRING
 };
 
-/// What commands that search all keys have in common.
+/// The defaults for the specs of commands that search the whole keyspace.
 const SEARCH: Spec = Spec {
     flags: Flags::READONLY.with(Flags::TOUCHES_ARBITRARY_KEYS),
     group: Group::Generic,
@@ -150,7 +150,7 @@ fn keys(call: &mut Call) -> Done {
     Ok(Reply::Array(found).into())
 }
 
-/// The types that a value can have.
+/// The type names that SCAN's TYPE option can match.
 const TYPES: [&str; 6] = ["string", "list", "set", "zset", "hash", "stream"];
 
 fn scan(call: &mut Call) -> Done {
@@ -169,9 +169,10 @@ fn scan(call: &mut Call) -> Done {
     Ok(page_reply(next, page).into())
 }
 
-/// Whether the key is there and of the wanted type, if any is wanted.
+/// Whether `key` exists and has the type `wanted`, if one is given.
 ///
-/// A master that finds a key expired deletes it, and then a scan for the type `none` may name it.
+/// A master deletes a key that it finds expired; in some versions that key then matches the type
+/// `none`.
 fn has_type(call: &mut Call, key: &[u8], wanted: Option<&[u8]>) -> bool {
     match (call.lookup(key).map(Value::type_name), wanted) {
         (None, None) => false,

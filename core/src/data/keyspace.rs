@@ -1,14 +1,13 @@
-//! The keys of one server: values, times to live, and which slot holds which key.
+//! The keyspace of one server: values, TTLs, and the slot-to-keys index.
 //!
-//! The rule (Redis 7.0, `db.c`, `cluster.c: slotToKeyAddEntry`): a key may have the unix time, in
-//! milliseconds, at which it expires; it is expired as soon as the clock is past that time, though
-//! it stays in memory until somebody deletes it. Each slot keeps a list of its keys to which a new
-//! key is added at the front, so that CLUSTER GETKEYSINSLOT gives the newest first; a key that is
-//! overwritten keeps its place.
+//! The rule (Redis 7.0, `db.c`, `cluster.c: slotToKeyAddEntry`): a key may have an expiry in Unix
+//! milliseconds. It is expired as soon as the clock is past that time, but stays in memory until it
+//! is deleted. Each slot keeps a list of its keys with new keys at the front, so CLUSTER
+//! GETKEYSINSLOT returns the newest first; an overwritten key keeps its position.
 //!
-//! How we differ: a clone is a snapshot and must cost nothing, so everything lives in persistent
-//! trees, which are the same on every machine. The number of a key gives its order in a slot, and
-//! is the cursor of SCAN. Each key has its last use (`used`), and its memory (`weight`).
+//! How we differ: a clone is a snapshot and must be O(1), so everything is stored in persistent
+//! trees, whose order is the same on every machine. A key's sequence number gives its order in a
+//! slot and serves as the SCAN cursor. Each key also carries its LRU/LFU data and its memory usage.
 
 mod compat;
 mod expiry;
@@ -26,7 +25,7 @@ use self::used::{Used, Uses};
 use super::{Libraries, Value};
 use crate::words::{Digest, Slot, Time, slot_of_key};
 
-/// How many keys were added before a key, from 1.
+/// The insertion sequence number of a key, starting at 1.
 type Number = u64;
 
 #[derive(Clone, Debug)]
@@ -35,11 +34,11 @@ struct Entry {
     expiry: Option<Expiry>,
     number: Number,
     used: Used,
-    /// Its part of the sum of all, if that is kept.
+    /// The key's share of the memory total, if that is tracked.
     bytes: u32,
 }
 
-/// All keys of a server. A clone is a snapshot and costs nothing.
+/// All keys of a server. Cloning takes a snapshot in O(1).
 #[derive(Clone, Debug, Default)]
 pub struct Keyspace {
     entries: OrdMap<Bytes, Entry>,
@@ -48,9 +47,10 @@ pub struct Keyspace {
     slot_counts: OrdMap<Slot, u64>,
     expiries: OrdSet<(Expiry, Number)>,
     last_number: Number,
-    /// What a key remembers that is made now.
+    /// The LRU/LFU data given to newly created keys.
+    /// Creates an empty keyspace.
     new: Used,
-    /// The bytes that all keys take with their values, if that is counted.
+    /// The memory used by all keys and values, in bytes, if it is tracked.
     bytes: Option<u64>,
     marked: Marked,
     libraries: Libraries,
@@ -61,21 +61,22 @@ impl Keyspace {
         Keyspace::default()
     }
 
-    /// Keys that are made from now on are made at this time.
+    /// Sets the time and tracking mode that initialize the LRU/LFU data of new keys.
     pub fn set_now(&mut self, uses: Uses, now: Time) {
         self.new = Used::now(uses, now);
     }
 
-    /// How many keys there are, expired ones that nobody deleted yet included.
+    /// The number of keys, including expired ones that are not yet deleted.
     pub fn len(&self) -> usize {
         self.entries.len()
     }
 
+    /// Whether no key is stored.
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
-    /// How long the keys that have a time to live have left, in the mean.
+    /// The mean remaining TTL of the keys that have one, in milliseconds; 0 if none has.
     pub fn mean_ttl_ms(&self, now: Time) -> u64 {
         let left = |(expiry, _): &(Expiry, Number)| {
             u64::try_from(expiry.millis()).unwrap_or(0).saturating_sub(now.millis())
@@ -84,12 +85,12 @@ impl Keyspace {
         sum.checked_div(self.expiries.len() as u64).unwrap_or(0)
     }
 
-    /// How many keys have a time to live.
+    /// The number of keys with a TTL.
     pub fn expiring_len(&self) -> usize {
         self.expiries.len()
     }
 
-    /// The key's value; an expired key reads as missing, and stays.
+    /// Returns the key's value. An expired key reads as missing but is not deleted.
     pub fn get(&self, key: &[u8], now: Time) -> Option<&Value> {
         let entry = self.entries.get(key)?;
         match entry.expiry {
@@ -98,17 +99,17 @@ impl Keyspace {
         }
     }
 
-    /// The key's value even if it is expired.
+    /// Returns the key's value, even if it is expired.
     pub fn get_stored(&self, key: &[u8]) -> Option<&Value> {
         self.entries.get(key).map(|entry| &entry.value)
     }
 
-    /// What is remembered of the uses of a key, and when it expires.
+    /// Returns the key's LRU/LFU data and expiry, without counting an access.
     pub(super) fn peek(&self, key: &[u8]) -> Option<(Used, Option<Expiry>)> {
         self.entries.get(key).map(|entry| (entry.used, entry.expiry))
     }
 
-    /// What a key remembers that is made now.
+    /// The LRU/LFU data that a key created now would get.
     pub(super) fn used_now(&self) -> Used {
         self.new
     }
@@ -119,7 +120,7 @@ impl Keyspace {
         }
     }
 
-    /// Changes the key's value in place; its time to live stays.
+    /// Modifies the key's value in place, keeping its TTL; `None` if the key is missing.
     pub(super) fn change<R>(
         &mut self,
         key: &[u8],
@@ -140,7 +141,7 @@ impl Keyspace {
         self.expiry(key).is_some_and(|expiry| expiry.is_past(now))
     }
 
-    /// Stores a value under the key and removes the key's time to live.
+    /// Sets the key to `value` and clears its TTL.
     pub fn insert(&mut self, key: Bytes, value: Value) {
         let before = self.entries.get(&key).map_or(Mark::NONE, |entry| Mark::of(&entry.value));
         self.marked.note(&key, before, Mark::of(&value));
@@ -168,7 +169,7 @@ impl Keyspace {
         self.entries.insert(key, entry);
     }
 
-    /// Stores a value under the key, whose time to live stays.
+    /// Sets the key to `value`, keeping its TTL.
     pub fn update(&mut self, key: &Bytes, value: Value) {
         let mut value = Some(value);
         self.change(key, |stored| *stored = value.take().expect("it is taken once"));
@@ -177,7 +178,7 @@ impl Keyspace {
         }
     }
 
-    /// Takes the key out; its value, if it was there.
+    /// Deletes the key and returns its value.
     pub fn remove(&mut self, key: &[u8]) -> Option<Value> {
         let entry = self.entries.remove(key)?;
         self.marked.note(key, Mark::of(&entry.value), Mark::NONE);
@@ -197,12 +198,12 @@ impl Keyspace {
         Some(entry.value)
     }
 
-    /// When the key expires, if it ever does.
+    /// Returns the key's expiry, if it has a TTL.
     pub fn expiry(&self, key: &[u8]) -> Option<Expiry> {
         self.entries.get(key)?.expiry
     }
 
-    /// Gives a stored key a time to live, or takes it away; the one it had.
+    /// Sets or clears the expiry of an existing key; returns the previous one.
     pub fn set_expiry(&mut self, key: &[u8], expiry: Option<Expiry>) -> Option<Expiry> {
         let entry = self.entries.get_mut(key)?;
         let before = std::mem::replace(&mut entry.expiry, expiry);
@@ -216,12 +217,13 @@ impl Keyspace {
         before
     }
 
-    /// The key that expires first, and when; of two at once, the one that was added first.
+    /// Returns the key with the earliest expiry; ties go to the older key.
     pub fn next_expiry(&self) -> Option<(Expiry, &Bytes)> {
         let (expiry, number) = self.expiries.get_min()?;
         Some((*expiry, self.name(*number)))
     }
 
+    /// The number of keys in `slot` (CLUSTER COUNTKEYSINSLOT).
     pub fn count_in_slot(&self, slot: Slot) -> u64 {
         self.slot_counts.get(&slot).copied().unwrap_or(0)
     }
@@ -242,7 +244,7 @@ impl Keyspace {
             .collect()
     }
 
-    /// Takes all keys of the slot out; their names, the most recently added first.
+    /// Deletes all keys of `slot` and returns their names, newest first.
     pub fn remove_slot(&mut self, slot: Slot) -> Vec<Bytes> {
         let keys = self.keys_in_slot(slot, u64::MAX);
         for key in &keys {
@@ -251,7 +253,7 @@ impl Keyspace {
         keys
     }
 
-    /// Takes all keys out; the libraries stay.
+    /// Deletes all keys, keeping the function libraries.
     pub fn clear(&mut self) {
         let libraries = std::mem::take(&mut self.libraries);
         *self = Keyspace {
@@ -264,16 +266,17 @@ impl Keyspace {
         };
     }
 
-    /// The libraries of functions.
+    /// The function libraries.
     pub fn libraries(&self) -> &Libraries {
         &self.libraries
     }
 
+    /// The function libraries, mutably.
     pub fn libraries_mut(&mut self) -> &mut Libraries {
         &mut self.libraries
     }
 
-    /// All keys with their values and times to live, by name.
+    /// Iterates over all keys with their values and expiries, sorted by name.
     pub fn iter(&self) -> impl Iterator<Item = (&Bytes, &Value, Option<Expiry>)> {
         self.entries.iter().map(|(key, entry)| (key, &entry.value, entry.expiry))
     }
@@ -283,11 +286,11 @@ impl Keyspace {
         self.names.iter().rev().map(|(_, key)| key)
     }
 
-    /// A key at random, each as likely as any other; `draw` gives a number below its argument.
-    /// `None` if there is no key.
+    /// Picks a key uniformly at random; `None` if there is none. `draw(n)` must return a random
+    /// number below `n`.
     ///
-    /// Numbers are drawn until one belongs to a key. If most keys between the first and the last
-    /// are gone, that may take long: then all keys are counted off.
+    /// Uses rejection sampling on sequence numbers. If most numbers belong to deleted keys, it
+    /// falls back to a linear scan.
     pub fn pick(&self, mut draw: impl FnMut(u64) -> u64) -> Option<&Bytes> {
         const DRAWS: usize = 50;
         let (first, _) = self.names.get_min()?;
@@ -297,9 +300,10 @@ impl Keyspace {
         hit.or_else(|| self.names().nth(draw(self.len() as u64) as usize))
     }
 
-    /// The same, of the keys that have a time to live.
+    /// Picks a key with a TTL uniformly at random; `None` if there is none. `draw(n)` must return a
+    /// random number below `n`.
     ///
-    /// Keys are drawn until one has it. If few have, they are counted off.
+    /// Uses rejection sampling on all keys. If few have a TTL, it falls back to a linear scan.
     pub fn pick_expiring(&self, mut draw: impl FnMut(u64) -> u64) -> Option<&Bytes> {
         const DRAWS: usize = 20;
         let count = self.expiries.len();
@@ -312,27 +316,27 @@ impl Keyspace {
         hit.or_else(|| counted_off(draw(count as u64) as usize).map(|(_, at)| self.name(*at)))
     }
 
-    /// How many elements the key's value has.
+    /// The number of elements in the key's value; 0 if the key is missing.
     pub fn elements(&self, key: &[u8]) -> u64 {
         self.get_stored(key).map_or(0, |value| value.elements() as u64)
     }
 
-    /// In how many pieces of memory the key's value lies.
+    /// The number of allocations in the key's value; 0 if the key is missing.
     pub fn pieces(&self, key: &[u8]) -> u64 {
         self.get_stored(key).map_or(0, |value| value.pieces() as u64)
     }
 
-    /// For how many seconds nobody used a key, if that is remembered.
+    /// The key's idle time in seconds (OBJECT IDLETIME); meaningful only under LRU tracking.
     pub fn idle_s(&self, key: &[u8], now: Time) -> u64 {
         self.peek(key).map_or(0, |(used, _)| used.idle_s(now))
     }
 
-    /// How often a key was used, if that is remembered.
+    /// The key's LFU counter (OBJECT FREQ); 0 under LRU tracking.
     pub fn count_uses(&self, key: &[u8], uses: Uses, now: Time) -> u64 {
         self.peek(key).map_or(0, |(used, _)| used.count(uses, now))
     }
 
-    /// Takes out at most `max` keys whose time is over, the longest expired first; their names.
+    /// Deletes up to `max` expired keys, earliest expiry first, and returns their names.
     pub fn drop_expired(&mut self, now: Time, max: usize) -> Vec<Bytes> {
         let mut dropped = Vec::new();
         while dropped.len() < max
@@ -346,12 +350,11 @@ impl Keyspace {
         dropped
     }
 
-    /// A page of at most `count` keys from `cursor` on, and the cursor of the next page; the cursor
-    /// 0 starts an iteration and, as an answer, ends it.
+    /// Returns up to `count` keys from `cursor` on, and the next cursor. Cursor 0 starts an
+    /// iteration and, when returned, ends it.
     ///
-    /// Pages go from the newest key down. A key that is there all the while keeps its number and is
-    /// therefore given exactly once; keys that are added meanwhile are not, so that every iteration
-    /// ends.
+    /// Keys are returned newest first. A key that exists throughout keeps its sequence number and
+    /// is returned exactly once; keys added meanwhile are not, so every iteration terminates.
     pub fn scan(&self, cursor: u64, count: usize) -> (Vec<Bytes>, u64) {
         let from = if cursor == 0 { Number::MAX } else { cursor };
         let mut rest = self.names.range(0..=from).rev();
@@ -360,8 +363,7 @@ impl Keyspace {
         (page, rest.next().map_or(0, |(&number, _)| number))
     }
 
-    /// Takes all keys, values and times to live into a digest; the order in which keys were added
-    /// does not matter.
+    /// Adds all keys, values and expiries to `digest`, independently of insertion order.
     pub fn digest(&self, digest: &mut Digest) {
         digest.word(self.len() as u64);
         for (key, value, expiry) in self.iter() {

@@ -1,8 +1,10 @@
-//! One server without a cluster: its keyspace, its commands, and how it speaks.
+//! The data layer of a single Redis server: the keyspace, the data types and their commands, RESP
+//! and RDB.
 //!
-//! A command is a row beside its function; [`execute`] looks the row up, checks the arity and runs
-//! it on a [`Keyspace`]. What comes out, the [`Outcome`], is plain data: the reply, what replicas
-//! must be told, and which keys changed. Nothing here knows of slots being owned or moved.
+//! Each command is a table entry defined next to its handler. [`execute`] looks it up, checks the
+//! arity and runs it on a [`Keyspace`]. The resulting [`Outcome`] is plain data: the reply, the
+//! commands to propagate, and the modified keys. This layer knows nothing of slot ownership or
+//! migration.
 
 mod bitmap;
 mod blocking;

@@ -1,54 +1,63 @@
-//! Keyspace events: what happened to a key, for those who listen.
+//! Keyspace notifications: event classes and events.
 //!
-//! The rule (Redis 7.0, `notify.c: notifyKeyspaceEvent`): each change of a key has a name and
-//! belongs to a class; a server publishes the classes that `notify-keyspace-events` names.
+//! The rule (Redis 7.0, `notify.c: notifyKeyspaceEvent`): each change of a key has an event name
+//! and a class; a server publishes the classes enabled in `notify-keyspace-events`.
 
 use std::fmt::{self, Write};
 
 use bytes::Bytes;
 
-/// Classes of events.
+/// A set of `notify-keyspace-events` flags: event classes and the channels to publish on.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Classes(u16);
 
 impl Classes {
+    /// The empty set.
     pub const NONE: Classes = Classes(0);
-    /// Commands for keys of any type.
+    /// `g`: generic commands such as DEL, EXPIRE and RENAME.
     pub const GENERIC: Classes = Classes(1 << 0);
+    /// `$`: string commands.
     pub const STRING: Classes = Classes(1 << 1);
+    /// `l`: list commands.
     pub const LIST: Classes = Classes(1 << 2);
+    /// `s`: set commands.
     pub const SET: Classes = Classes(1 << 3);
+    /// `h`: hash commands.
     pub const HASH: Classes = Classes(1 << 4);
+    /// `z`: sorted set commands.
     pub const ZSET: Classes = Classes(1 << 5);
+    /// `x`: a key expired.
     pub const EXPIRED: Classes = Classes(1 << 6);
+    /// `e`: a key was evicted.
     pub const EVICTED: Classes = Classes(1 << 7);
+    /// `t`: stream commands.
     pub const STREAM: Classes = Classes(1 << 8);
     const MODULE: Classes = Classes(1 << 9);
-    /// A key is new.
+    /// `n`: a key was created.
     pub const NEW: Classes = Classes(1 << 10);
-    /// They are told on the channel of the key.
+    /// `K`: publish on the keyspace channel, named after the key.
     pub const BY_KEY: Classes = Classes(1 << 11);
-    /// They are told on the channel of the event.
+    /// `E`: publish on the keyevent channel, named after the event.
     pub const BY_EVENT: Classes = Classes(1 << 12);
-    /// A key was looked for that is not there.
+    /// `m`: a read found no key.
     pub const MISSED: Classes = Classes(1 << 13);
 
-    /// The letters of the setting, in the order in which it shows them; each has the bit of its
-    /// place.
+    /// The flag letters in display order; a letter's index is its bit number.
     const LETTERS: &[u8] = b"g$lshzxetdnKEm";
-    /// What the letter `A` stands for.
+    /// The classes that the letter `A` enables.
     const ALL: Classes = Classes(Classes::MODULE.0 * 2 - 1);
 
+    /// Returns the union of `self` and `other`.
     pub const fn with(self, other: Classes) -> Classes {
         Classes(self.0 | other.0)
     }
 
-    /// Whether any of `other` are among them.
+    /// Whether `self` and `other` have a flag in common.
     pub const fn any(self, other: Classes) -> bool {
         self.0 & other.0 != 0
     }
 
-    /// The classes that letters name; nothing if one of them names none.
+    /// Parses a `notify-keyspace-events` value; `None` if it has an unknown letter.
     pub fn parse(letters: &str) -> Option<Classes> {
         letters.bytes().try_fold(Classes::NONE, |all, letter| match letter {
             b'A' => Some(all.with(Classes::ALL)),
@@ -70,11 +79,14 @@ impl fmt::Display for Classes {
     }
 }
 
-/// What happened to a key.
+/// A keyspace event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyEvent {
+    /// The event's class.
     pub class: Classes,
+    /// The event name, such as `set` or `expired`.
     pub name: &'static str,
+    /// The affected key.
     pub key: Bytes,
 }
 

@@ -1,14 +1,14 @@
-//! Numbers as Redis reads and writes them.
+//! Parsing and formatting of numbers, as in Redis.
 //!
-//! The rule (Redis 7.0, `util.c: string2ll`): an integer has one spelling only. No spaces, no plus
-//! sign, no leading zeros, no minus zero; it fits in 64 bits. A double goes out with 17 significant
-//! digits (`networking.c: addReplyDouble`, `%.17g`), so that it reads back as the same double.
+//! The rule (Redis 7.0, `util.c: string2ll`): an integer must be in canonical form: no spaces, plus
+//! sign, leading zeros or minus zero, and within 64 bits. A double is formatted with 17 significant
+//! digits (`networking.c: addReplyDouble`, `%.17g`), so that it round-trips.
 
 use bytes::BytesMut;
 
 use super::Reply;
 
-/// Reads a 64-bit integer in its one spelling.
+/// Parses a 64-bit integer in canonical form, like Redis's `string2ll`.
 pub fn parse_integer(text: &[u8]) -> Option<i64> {
     let digits = text.strip_prefix(b"-").unwrap_or(text);
     match digits {
@@ -24,7 +24,7 @@ pub fn parse_integer(text: &[u8]) -> Option<i64> {
     Some(if digits.len() == text.len() { size } else { -size })
 }
 
-/// Writes a whole number in decimal digits.
+/// Appends `number` in decimal.
 pub(super) fn push_decimal(mut number: u64, out: &mut BytesMut) {
     const DIGITS_MAX: usize = 20;
     let mut digits = [b'0'; DIGITS_MAX];
@@ -38,12 +38,12 @@ pub(super) fn push_decimal(mut number: u64, out: &mut BytesMut) {
     out.extend_from_slice(&digits[at..]);
 }
 
-/// Reads an integer argument, or gives the error that Redis answers with.
+/// Parses an integer argument; the error is Redis's "not an integer" reply.
 pub fn integer_argument(text: &[u8]) -> Result<i64, Reply> {
     parse_integer(text).ok_or_else(|| Reply::error("ERR value is not an integer or out of range"))
 }
 
-/// The same, of what is an `int` in C.
+/// Parses an integer argument that must fit in a C `int`; the error is Redis's reply.
 pub fn int_argument(text: &[u8]) -> Result<i32, Reply> {
     let out_of_range = |_| {
         let (least, most) = (i32::MIN, i32::MAX);
@@ -52,20 +52,20 @@ pub fn int_argument(text: &[u8]) -> Result<i32, Reply> {
     i32::try_from(integer_argument(text)?).map_err(out_of_range)
 }
 
-/// Reads how many of something are meant, at least `least`, or gives this error.
+/// Parses a count of at least `least`; on failure the error reply has the message `error`.
 pub(super) fn count_argument(text: &[u8], least: i64, error: &str) -> Result<usize, Reply> {
     let count = parse_integer(text).filter(|&count| count >= least);
     let count = count.ok_or_else(|| Reply::error(format!("ERR {error}")))?;
     Ok(usize::try_from(count).unwrap_or(usize::MAX))
 }
 
-/// Writes a double as C's `%.17g` does, and the infinities as `inf` and `-inf`.
+/// Formats a double like C's `%.17g`, with `inf` and `-inf` for the infinities.
 pub fn format_double(value: f64) -> String {
     format_digits(value, 17)
 }
 
-/// Writes a double with as few digits as are needed to read it again (Redis 8.0, `util.c:
-/// d2string`, `fpconv_dtoa.c: emit_digits`).
+/// Formats a double with the fewest digits that round-trip (Redis 8.0, `util.c: d2string`,
+/// `fpconv_dtoa.c: emit_digits`).
 pub fn shortest_double(value: f64) -> String {
     const WHOLE_MAX: f64 = (i64::MAX / 2) as f64;
     if value == 0.0 || !value.is_finite() {
@@ -88,7 +88,7 @@ pub fn shortest_double(value: f64) -> String {
     format!("{digits}e{sign}{}", exponent.abs())
 }
 
-/// The same with fewer digits, as C's `%.*g` does; at least one.
+/// Formats a double with `digits` significant digits, at least one, like C's `%.*g`.
 pub fn format_digits(value: f64, digits: i32) -> String {
     if !value.is_finite() {
         return value.to_string().to_ascii_lowercase();
@@ -115,7 +115,7 @@ pub fn format_digits(value: f64, digits: i32) -> String {
 mod tests {
     use super::*;
 
-    /// As Valkey 9 answers to `ZINCRBY`.
+    /// The expected values come from Valkey 9's replies to `ZINCRBY`.
     #[test]
     fn a_double_has_as_few_digits_as_it_needs() {
         for (value, text) in [

@@ -1,15 +1,14 @@
-//! What a server knows of the objects behind its keys: OBJECT, MEMORY USAGE and RANDOMKEY.
+//! Object introspection: OBJECT, MEMORY USAGE and RANDOMKEY.
 //!
 //! The rule (Redis 7.0, `object.c: objectCommand, memoryCommand, tryObjectEncoding,
-//! objectComputeSize`, `db.c: randomkeyCommand`): a string that spells a 64-bit integer is kept as
-//! one (`int`), one of up to 44 bytes in one piece with its object (`embstr`), any other beside it
-//! (`raw`). The integers below 10000 exist once, for all who have them. A key takes an entry of the
-//! table, its name and its object, each of them in a piece of memory of the next size that the
-//! allocator has.
+//! objectComputeSize`, `db.c: randomkeyCommand`): a string that represents a 64-bit integer is
+//! encoded as `int`, one of up to 44 bytes is allocated together with its object (`embstr`), and
+//! any other separately (`raw`). Integers below 10000 are shared objects. A key uses a hash table
+//! entry, its name and its object, each rounded up to the allocator's size class.
 //!
-//! A string that was changed in place stays beside its object.
+//! A string that was modified in place stays `raw`.
 //!
-//! How we differ: a string that grew has no room to spare, and a copy of a small integer is shared
+//! How we differ: a string that grew has no spare capacity, and a copy of a small integer is shared
 //! like any other.
 
 use super::execute::{Call, Done};
@@ -82,14 +81,14 @@ pub(super) const ROWS: &[Row] = &[
     },
 ];
 
-/// What somebody asks of the uses of a key.
+/// The access statistic requested: OBJECT IDLETIME or OBJECT FREQ.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Asked {
     Idle,
     Often,
 }
 
-/// In which form a string is kept.
+/// The object encoding of a string.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Encoding {
     Int,
@@ -98,12 +97,12 @@ pub(super) enum Encoding {
 }
 
 impl Encoding {
-    /// That of a string which comes anew.
+    /// Returns the encoding of a newly stored string.
     pub fn of(text: &[u8]) -> Encoding {
         if parse_integer(text).is_some() { Encoding::Int } else { Encoding::of_text(text) }
     }
 
-    /// That of a string which is kept as a text in any case.
+    /// Returns the encoding of a string that is not converted to `int`.
     pub fn of_text(text: &[u8]) -> Encoding {
         const EMBEDDED_BYTES_MAX: usize = 44;
         if text.len() <= EMBEDDED_BYTES_MAX { Encoding::Embedded } else { Encoding::Raw }
@@ -117,7 +116,7 @@ impl Encoding {
         }
     }
 
-    /// The bytes that a string takes in this form as the value of a key.
+    /// Returns the bytes that `text` uses as a value in this encoding.
     pub fn memory(self, text: &[u8]) -> usize {
         match self {
             Encoding::Int => OBJECT_BYTES,
@@ -127,13 +126,13 @@ impl Encoding {
     }
 }
 
-/// A reply about the value of the key that is the second argument; null if it is missing.
+/// Replies with a function of the value of the key in `args[2]`; null if it is missing.
 fn about(call: &mut Call, tell: impl FnOnce(&Value) -> Reply) -> Done {
     Ok(call.lookup(&call.args[2]).map_or(Reply::Null, tell).into())
 }
 
-/// The name of a value's form. Since Redis 7.2, small lists and sets are listpacks; a value that
-/// was large counts as small here as soon as it is.
+/// Returns the OBJECT ENCODING of `value`. Since Redis 7.2 small lists and sets are listpacks; here
+/// a value that shrinks counts as small immediately.
 fn encoding_in(value: &Value, dialect: &Dialect) -> &'static str {
     const LIST_BYTES_MAX: usize = 8_192;
     const HEAD_BYTES: usize = 2;
@@ -154,7 +153,7 @@ fn encoding_in(value: &Value, dialect: &Dialect) -> &'static str {
     if is_small { "listpack" } else { value.encoding() }
 }
 
-/// How long ago the last use of a key was, or how many there were, if that is remembered.
+/// OBJECT IDLETIME and OBJECT FREQ; an error if the eviction policy does not track the statistic.
 fn about_uses(call: &mut Call, asked: Asked) -> Done {
     let key = &call.args[2];
     let not_tracked = |what: &str| {
@@ -180,7 +179,7 @@ fn about_uses(call: &mut Call, asked: Asked) -> Done {
 }
 
 impl Value {
-    /// How many keys share it.
+    /// The OBJECT REFCOUNT of the value: `i32::MAX` for a shared integer, otherwise 1.
     pub(super) fn refcount(&self, integers: Integers) -> i64 {
         const SHARED: i64 = i32::MAX as i64;
         match self {
@@ -202,7 +201,7 @@ fn memory_usage(call: &mut Call) -> Done {
             return Err(Reply::syntax_error());
         }
     }
-    // A key whose time is over takes memory as long as it is stored.
+    // An expired key uses memory until it is deleted.
     let name = &call.args[2];
     let is_alone = call.context.databases == 1;
     let untied = if is_alone { TIE_TO_SLOT as usize } else { 0 };
@@ -211,28 +210,28 @@ fn memory_usage(call: &mut Call) -> Done {
     Ok(told.unwrap_or(Reply::Null).into())
 }
 
-/// The bytes of an object, without what it refers to.
+/// The size of a `robj`, without the data it points to.
 pub(super) const OBJECT_BYTES: usize = 16;
 
-/// The bytes that tie a key to the others of its slot; a server without a cluster has none.
+/// The per-key bytes that link the keys of a slot; a standalone server has none.
 pub const TIE_TO_SLOT: u64 = 16;
 
-/// An entry of the table of keys of a cluster.
+/// The size of a keyspace `dictEntry` in cluster mode.
 pub(super) const ENTRY_BYTES: usize = 24 + TIE_TO_SLOT as usize;
 
-/// The bytes that a key of a cluster takes without its value.
+/// Returns the bytes that a key uses in cluster mode, without its value.
 pub(super) fn memory_of_name(name: &[u8]) -> usize {
     ENTRY_BYTES + memory_of_text(name)
 }
 
-/// The bytes that the name of a key takes, or a text in a table. Short ones have a smaller head.
+/// Returns the allocation size of `text` as an SDS string; short ones have a one-byte header.
 pub(super) fn memory_of_text(text: &[u8]) -> usize {
     let tiny = (1..32).contains(&text.len());
     let head = if tiny { 1 } else { head_len(text.len()) };
     size_class(head + text.len() + 1)
 }
 
-/// What stands before a string of this length.
+/// Returns the SDS header size for a string of `len` bytes.
 fn head_len(len: usize) -> usize {
     match len as u64 {
         0..0x100 => 3,
@@ -242,8 +241,8 @@ fn head_len(len: usize) -> usize {
     }
 }
 
-/// The size of the piece of memory that holds so many bytes: multiples of 16 up to 128, then four
-/// sizes up to each power of two.
+/// Rounds `bytes` up to the allocator's size class: multiples of 16 up to 128, then four classes
+/// per power of two.
 pub(super) fn size_class(bytes: usize) -> usize {
     let step = match bytes {
         0..=8 => 8,
@@ -253,27 +252,28 @@ pub(super) fn size_class(bytes: usize) -> usize {
     bytes.div_ceil(step) * step
 }
 
-/// What a table takes for so many entries, without these.
+/// Returns the size of a hash table's bucket array for `entries` entries.
 pub(super) fn table_bytes(entries: u64) -> u64 {
     const PLACE: u64 = 8;
     const LEAST_PLACES: u64 = 4;
     if entries == 0 { 0 } else { entries.next_power_of_two().max(LEAST_PLACES) * PLACE }
 }
 
-/// Of so many elements those are looked at that stand for all.
+/// The number of elements sampled to estimate a collection's memory usage.
 pub(super) const SAMPLES: usize = 64;
 
-/// What elements take together, if all are like the first so many.
+/// Estimates the sum of `sizes` by extrapolating from the first `samples`.
 pub(super) fn sum_by(samples: usize, sizes: impl ExactSizeIterator<Item = usize>) -> usize {
     let len = sizes.len();
     let sampled: usize = sizes.take(samples).sum();
     if len > samples { sampled * len / samples } else { sampled }
 }
 
-/// A key at random, or null if there is none; `draw` gives a number below its argument.
+/// RANDOMKEY: replies with a random key, or null if there is none. `draw(n)` must return a random
+/// number below `n`.
 ///
-/// A master deletes the expired keys that it comes upon. A replica that comes upon nothing else
-/// gives one of them all the same.
+/// A master deletes the expired keys that it samples. A replica that samples only expired keys
+/// returns one anyway.
 pub fn random_key(
     keyspace: &mut Keyspace,
     context: &mut Context,

@@ -1,4 +1,4 @@
-//! What came of a call: its reply, what replicas are told, and what its client waits for.
+//! The outcome of a command: its reply, what it propagates, and whether it blocks.
 
 use std::sync::Arc;
 
@@ -6,39 +6,40 @@ use bytes::Bytes;
 
 use super::Reply;
 
-/// The arguments of a call, whose first is the command's name. Whoever runs it, queues it or passes
-/// it on shares them.
+/// A command's arguments, starting with its name. Reference-counted, so that execution, queuing and
+/// propagation share them.
 pub type Args = Arc<[Bytes]>;
 
-/// What came of a call.
+/// The outcome of a command: its reply and its side effects.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Outcome {
+    /// The reply to the client.
     pub reply: Reply,
-    /// Calls that replicas must run to follow, in order; see [`in_transaction`].
+    /// The commands to propagate to replicas, in order; see [`in_transaction`].
     pub propagate: Vec<Args>,
-    /// Keys that changed: those who watch them must be told.
+    /// The modified keys, for WATCH and client tracking.
     pub touched: Vec<Bytes>,
-    /// What the client waits for, if it may; the reply is what it gets if it may not.
+    /// Set if the command wants to block; `reply` then applies only if the client cannot block.
     pub waits: Option<Box<Waits>>,
 }
 
-/// What a client waits for that found nothing (Redis 7.0, `blocked.c: blockForKeys,
-/// signalKeyAsReady`). It is served when one of its keys is made or gets an entry, and learns that
-/// a stream or its group went. When its time is over, it gets [`Waits::OVER`].
+/// A request to block a client on keys (Redis 7.0, `blocked.c: blockForKeys, signalKeyAsReady`).
+/// The command is retried when one of the keys is created or gets a stream entry, or when a stream
+/// or its group is deleted. On timeout the client gets [`Waits::OVER`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Waits {
-    /// When any of these keys gets a value, the client is served.
+    /// The keys to block on; any one of them can unblock the client.
     pub keys: Vec<Bytes>,
-    /// The unix time in milliseconds at which it waits no longer; `None` is never.
+    /// The deadline in Unix milliseconds; `None` blocks forever.
     pub until_ms: Option<i64>,
-    /// The call that serves it then; it learns from [`Context::woken_by`] which key it was. If
-    /// there is still nothing for it, it waits again: the client keeps its place, and its time.
+    /// The command to retry, with the ready key in [`Context::woken_by`]. If it blocks again, the
+    /// client keeps its queue position and its deadline.
     pub again: Args,
 }
 
 impl Waits {
-    /// The answer to a call that waited in vain, whichever it was (`blocked.c:
-    /// replyToBlockedClientTimedOut`).
+    /// The reply to any blocking command that times out
+    /// (`blocked.c: replyToBlockedClientTimedOut`).
     pub const OVER: Reply = Reply::NullArray;
 }
 
@@ -49,20 +50,19 @@ impl From<Reply> for Outcome {
 }
 
 impl Outcome {
-    /// The outcome of a call that changed `key` and goes to replicas as `call`.
+    /// Returns an outcome that marks `key` as modified and propagates `call`.
     pub(super) fn changed(reply: Reply, key: &Bytes, call: impl Into<Args>) -> Outcome {
         Outcome { reply, propagate: vec![call.into()], touched: vec![key.clone()], waits: None }
     }
 }
 
-/// A call of DEL on this key.
+/// Builds a DEL command for `key`.
 pub(super) fn delete(key: &Bytes) -> Args {
     [Bytes::from_static(b"DEL"), key.clone()].into()
 }
 
-/// The calls as one transaction, if they are more than one (`server.c:
-/// propagatePendingCommands`). For use outside of EXEC, and not after commands that touch
-/// arbitrary keys.
+/// Wraps `calls` in MULTI/EXEC if there is more than one (`server.c: propagatePendingCommands`).
+/// Not for use inside EXEC, or after commands that touch arbitrary keys.
 pub fn in_transaction(mut calls: Vec<Args>) -> Vec<Args> {
     if calls.len() > 1 {
         calls.insert(0, Args::from([Bytes::from_static(b"MULTI")]));

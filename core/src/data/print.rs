@@ -1,14 +1,14 @@
-//! Replies as redis-cli shows them to a person.
+//! Formatting of replies as redis-cli prints them.
 //!
-//! The rule (Redis 7.0, `redis-cli.c: cliFormatReplyTTY`, `cliFormatReplyRaw`): strings stand in
-//! quotes with their escapes, other kinds say what they are, and the items of a list are numbered:
-//! `1)` in lists, `1#` with `=>` in maps, `1~` in sets. A nested list goes on behind its number,
-//! and its further lines are indented by the width of all numbers before it; as the value of a map,
-//! a list of more than one line begins on a line of its own. A few calls whose answer is a page of
-//! text (INFO, CLUSTER NODES) are shown raw: as the bytes are, unquoted and unnumbered.
+//! The rule (Redis 7.0, `redis-cli.c: cliFormatReplyTTY`, `cliFormatReplyRaw`): strings are quoted
+//! and escaped, other types are labelled, and the items of an aggregate are numbered: `1)` in
+//! arrays, `1#` with `=>` in maps, `1~` in sets. A nested aggregate starts after its number, and
+//! its further lines are indented by the width of all enclosing numbers; as a map value, a
+//! multi-line aggregate starts on its own line. A few commands that return a page of text (INFO,
+//! CLUSTER NODES) are printed raw: unquoted and unnumbered.
 //!
-//! How we differ: redis-cli 7.0 cannot show big numbers and gives up; we show their digits. Raw
-//! bytes that are no UTF-8 show as replacement characters.
+//! How we differ: redis-cli 7.0 aborts on big numbers; we print their digits. Invalid UTF-8 in raw
+//! output becomes replacement characters.
 
 use bytes::Bytes;
 
@@ -16,17 +16,17 @@ use super::Reply;
 use super::number::format_double;
 use crate::words::push_quoted;
 
-/// How a reply is shown.
+/// The output format of redis-cli.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PrintForm {
-    /// With quotes, kinds and numbers, as in an interactive session.
+    /// With quotes, type labels and numbering, as in an interactive session.
     Quoted,
     /// The bare text.
     Raw,
 }
 
-/// Calls whose answer is shown raw: the first words, and with how many arguments at least and at
-/// most, the name included.
+/// The commands whose reply is printed raw: the leading arguments, and the minimum and maximum
+/// argument count including the name.
 const RAW_CALLS: [(&[&str], usize, usize); 13] = [
     (&["info"], 1, usize::MAX),
     (&["lolwut"], 1, usize::MAX),
@@ -44,7 +44,7 @@ const RAW_CALLS: [(&[&str], usize, usize); 13] = [
 ];
 
 impl PrintForm {
-    /// The form in which redis-cli shows the answer to this call.
+    /// Returns the format that redis-cli uses for the reply to this command.
     pub fn of_call(args: &[Bytes]) -> PrintForm {
         let begins_with = |words: &[&str]| {
             let pairs = words.iter().zip(args);
@@ -57,8 +57,8 @@ impl PrintForm {
     }
 }
 
-/// What redis-cli writes for a reply: the quoted form ends with a line break, the raw form ends as
-/// the reply does.
+/// Formats a reply as redis-cli does. The quoted format ends with a newline; the raw format adds
+/// none.
 pub fn print_reply(reply: &Reply, form: PrintForm) -> String {
     let mut out = String::new();
     match form {
@@ -71,8 +71,8 @@ pub fn print_reply(reply: &Reply, form: PrintForm) -> String {
     out
 }
 
-/// The keys of which a client with a cache is told; not if all keys went at once (`redis-cli.c:
-/// isInvalidateReply`).
+/// Returns the keys of a client-side caching invalidation message; `None` for a flush or any other
+/// reply (`redis-cli.c: isInvalidateReply`).
 fn changed_keys(reply: &Reply) -> Option<&[Reply]> {
     let Reply::Push(parts) = reply else { return None };
     match parts.as_slice() {
@@ -91,8 +91,7 @@ fn push_changed(out: &mut String, keys: &[Reply]) {
     out.push('\n');
 }
 
-/// Appends a reply whose first line goes on where `out` ends, and whose further lines begin with
-/// `indent`.
+/// Appends a reply; its first line continues `out`, and further lines start with `indent`.
 fn push_reply(out: &mut String, reply: &Reply, indent: &str) {
     let (items, mark, empty) = match reply {
         Reply::Array(items) => (alone(items), ')', "(empty array)"),
@@ -114,20 +113,20 @@ fn push_reply(out: &mut String, reply: &Reply, indent: &str) {
     }
 }
 
-/// An item of a list; in a map, a key and its value.
+/// An item of an aggregate reply; in a map, a key with its value.
 type Item<'a> = (&'a Reply, Option<&'a Reply>);
 
 fn alone(items: &[Reply]) -> Vec<Item<'_>> {
     items.iter().map(|item| (item, None)).collect()
 }
 
-/// Pairs as RESP3 has them: lists of two.
+/// Converts pairs to two-element arrays, as in RESP3.
 fn nested(pairs: &[(Reply, Reply)]) -> Reply {
     let pair = |(one, other): &(Reply, Reply)| Reply::Array(vec![one.clone(), other.clone()]);
     Reply::Array(pairs.iter().map(pair).collect())
 }
 
-/// Appends a reply that is no list.
+/// Appends a non-aggregate reply.
 fn push_single(out: &mut String, reply: &Reply) {
     match reply {
         Reply::Simple(text) => out.push_str(text),
@@ -152,8 +151,8 @@ fn push_single(out: &mut String, reply: &Reply) {
     }
 }
 
-/// Appends items behind their numbers. All lines but the first stand behind the outer numbers, and
-/// the further lines of an item behind its own.
+/// Appends numbered items. Lines after the first are indented past the enclosing numbers, and an
+/// item's further lines past its own.
 fn push_list(out: &mut String, items: &[Item], mark: char, indent: &str) {
     let digits = items.len().ilog10() as usize + 1;
     let inner = format!("{indent}{:1$}", "", digits + 2);
@@ -174,7 +173,7 @@ fn push_list(out: &mut String, items: &[Item], mark: char, indent: &str) {
     }
 }
 
-/// Whether a list takes more than one line.
+/// Whether an aggregate reply prints on more than one line.
 fn has_lines(reply: &Reply) -> bool {
     let (len, last) = match reply {
         Reply::Array(items) | Reply::Set(items) | Reply::Push(items) => (items.len(), items.last()),
@@ -223,7 +222,7 @@ mod tests {
     use super::*;
     use crate::data::decode_reply;
 
-    /// What redis-cli 7.0.15 printed when a server sent these bytes.
+    /// The expected text is what redis-cli 7.0.15 printed for these bytes.
     #[test]
     fn replies_print_as_in_redis_cli() {
         let ten = ":1\r\n".repeat(10);

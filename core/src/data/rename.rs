@@ -1,9 +1,9 @@
-//! Keys under another name: RENAME, RENAMENX and COPY.
+//! RENAME, RENAMENX and COPY.
 //!
-//! The rule (Redis 7.0, `db.c: renameGenericCommand, copyCommand`): a value takes its time to live
-//! along, and what was under the new name is gone, unless the command says that it must be free. A
-//! key renamed to its own name stays as it is, and nothing is propagated. COPY checks its options
-//! before it looks at keys; there is no other database in a cluster.
+//! The rule (Redis 7.0, `db.c: renameGenericCommand, copyCommand`): the TTL moves with the value,
+//! and an existing destination is overwritten unless the command forbids it. Renaming a key to
+//! itself changes and propagates nothing. COPY checks its options before it looks up keys; a
+//! cluster has no other database.
 
 use bytes::Bytes;
 
@@ -12,7 +12,7 @@ use super::number::int_argument;
 use super::string::{STRING, WRITE_FAST, WRITE_GROW};
 use super::{Classes, Context, Expiry, Flags, Group, KeySpec, KeyUse, Reply, Row, Spec, Value};
 
-/// What most rows of this file have in common.
+/// The defaults for the specs of commands with a source and a destination key.
 const TWO_KEYS: Spec = Spec {
     keys: KeySpec::new(1, 2, 1),
     usage: "key newkey",
@@ -57,7 +57,7 @@ pub(super) const ROWS: &[Row] = &[
     },
 ];
 
-/// Whether a key may lie where another one is to be put.
+/// Whether an existing destination may be overwritten.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Place {
     Taken,
@@ -130,7 +130,7 @@ fn take_copy(call: &mut Call, key: &[u8]) -> Option<(Value, Option<Expiry>)> {
     Some((value, call.keyspace.expiry(key)))
 }
 
-/// Puts a value under a name, as a new key.
+/// Stores `value` as a newly created key, deleting any old one first.
 fn put(call: &mut Call, key: &Bytes, value: Value, expiry: Option<Expiry>) {
     call.remove(key);
     call.store(key, value);

@@ -1,8 +1,7 @@
-//! What a server answers: every kind of reply that RESP3 knows.
+//! Replies: every type of RESP3.
 //!
-//! Commands answer in these terms and never ask which protocol the client speaks. A client that
-//! speaks RESP2 gets the same reply reduced at the edge (see `resp.rs`): a map becomes a flat list,
-//! a boolean a number, and so on.
+//! Commands build these values regardless of the client's protocol. The encoder downgrades them for
+//! RESP2 clients: a map becomes a flat array, a boolean an integer, and so on.
 
 use std::borrow::Cow;
 
@@ -12,45 +11,51 @@ use serde::{Deserialize, Serialize};
 use super::resp::lossless;
 use super::{Dialect, shortest_double};
 
-/// One reply, as the server means it.
+/// A reply, independent of the protocol version.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Reply {
-    /// A short line without line breaks: `OK`, `PONG`, `string`.
+    /// A simple string, without line breaks: `OK`, `PONG`, `string`.
     Simple(Cow<'static, str>),
-    /// The full text with its code, without the leading dash: `ERR syntax error`.
+    /// An error with its code, without the leading dash: `ERR syntax error`.
     Error(String),
+    /// A signed 64-bit integer.
     Integer(i64),
+    /// A binary-safe bulk string.
     Bulk(#[serde(with = "lossless::bytes")] Bytes),
-    /// No value. In RESP2 a bulk string of length -1.
+    /// Null. In RESP2, a bulk string of length -1.
     Null,
-    /// No list of values. In RESP2 an array of length -1; RESP3 has but one null.
+    /// A null array. In RESP2, an array of length -1; in RESP3, the same as `Null`.
     NullArray,
+    /// An array.
     Array(Vec<Reply>),
+    /// A map. In RESP2, a flat array of keys and values.
     Map(Vec<(Reply, Reply)>),
-    /// A map that RESP2 has as an array of arrays, each with a key and its value.
+    /// A map that RESP2 encodes as an array of `[key, value]` arrays.
     Table(Vec<(Reply, Reply)>),
-    /// A list in which always two belong together. In RESP2 it is flat, in RESP3 each two are an
-    /// array of their own.
+    /// A list of pairs: a flat array in RESP2, an array of two-element arrays in RESP3.
     Pairs(Vec<(Reply, Reply)>),
+    /// A set. In RESP2, an array.
     Set(Vec<Reply>),
+    /// A double. In RESP2, a bulk string.
     Double(#[serde(with = "lossless::double")] f64),
-    /// A double in digits that the command chose. In RESP2 it is a bulk string.
+    /// A double that the command has already formatted. In RESP2, a bulk string.
     Decimal(String),
+    /// A boolean. In RESP2, the integer 1 or 0.
     Boolean(bool),
     /// The decimal digits of an integer that may not fit in 64 bits.
     BigNumber(String),
-    /// Text to be shown as it is; its format is `txt` or `mkd`.
+    /// A verbatim string; its format is `txt` or `mkd`.
     Verbatim {
         format: [u8; 3],
         #[serde(with = "lossless::bytes")]
         text: Bytes,
     },
-    /// Out of band: not the answer to any call.
+    /// An out-of-band push message, not the reply to a command.
     Push(Vec<Reply>),
 }
 
 impl Reply {
-    /// The same with doubles in the digits of a version.
+    /// Returns the reply with its doubles formatted as `dialect` does.
     pub fn spelled_in(self, dialect: &Dialect) -> Reply {
         let pairs = |pairs: Vec<(Reply, Reply)>| {
             let spelled =
@@ -70,16 +75,18 @@ impl Reply {
         }
     }
 
+    /// The simple string `OK`.
     pub const fn ok() -> Reply {
         Reply::simple("OK")
     }
 
+    /// Creates a simple string.
     pub const fn simple(text: &'static str) -> Reply {
         Reply::Simple(Cow::Borrowed(text))
     }
 
-    /// An error with its code. A line break would end the line on the wire, so each one becomes a
-    /// space (Redis 7.0, `networking.c: addReplyErrorSdsEx`).
+    /// Creates an error reply; `text` includes the error code. CR and LF would end the line on the
+    /// wire, so they become spaces (Redis 7.0, `networking.c: addReplyErrorSdsEx`).
     pub fn error(text: impl Into<String>) -> Reply {
         let text = text.into();
         if text.contains(['\r', '\n']) {
@@ -88,19 +95,22 @@ impl Reply {
         Reply::Error(text)
     }
 
+    /// The error `ERR syntax error`.
     pub fn syntax_error() -> Reply {
         Reply::error("ERR syntax error")
     }
 
+    /// Creates a bulk string.
     pub fn bulk(bytes: impl Into<Bytes>) -> Reply {
         Reply::Bulk(bytes.into())
     }
 
-    /// A text in the plain verbatim format, as INFO and CLUSTER NODES answer.
+    /// Creates a verbatim string in the `txt` format, as INFO and CLUSTER NODES return.
     pub fn verbatim(text: impl Into<Bytes>) -> Reply {
         Reply::Verbatim { format: *b"txt", text: text.into() }
     }
 
+    /// Whether this is an error reply.
     pub fn is_error(&self) -> bool {
         matches!(self, Reply::Error(_))
     }

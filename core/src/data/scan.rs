@@ -1,17 +1,17 @@
-//! Scans: one page after the other, whatever comes and goes meanwhile.
+//! Cursor-based iteration, shared by SCAN, SSCAN, HSCAN and ZSCAN.
 //!
-//! The problem: a server remembers nothing of a scan. All that it gets back is the cursor, a
-//! number; and still a member that is there all the while must be given.
+//! The server keeps no state for a scan: the client sends back only a numeric cursor. Still, every
+//! member that is present throughout must be returned.
 //!
-//! The rule (Redis 7.0, `db.c: scanGenericCommand, parseScanCursorOrReply`, `dict.c: dictScan`): 0
-//! begins a scan and, as an answer, ends it. A page has about COUNT members, less those that do not
-//! match. What has a small form is one page, whatever the cursor is. A hash table is gone through
-//! in the order of its members' hashes, and the cursor is a hash with its bits the other way round.
-//! Of a key's value, the cursor is checked first, then the key, and last the options.
+//! The rule (Redis 7.0, `db.c: scanGenericCommand, parseScanCursorOrReply`, `dict.c: dictScan`):
+//! cursor 0 starts a scan and, when returned, ends it. A page has about COUNT members, minus those
+//! that do not match. A value in a compact encoding is returned in one page, whatever the cursor. A
+//! hash table is walked in the order of its members' hashes, and the cursor is a bit-reversed hash.
+//! For a collection, the cursor is checked first, then the key, then the options.
 //!
-//! The idea: a value that can be large keeps its members in the order of their digests
-//! (`sequence/named`). Then a cursor is a number between two digests, [`table_page`] finds it at
-//! once, and nothing that happens to one member moves another one to its other side.
+//! Here, a value that can be large keeps its members ordered by their digests. A cursor is then a
+//! number between two digests, [`table_page`] finds it by binary search, and no insertion or
+//! removal moves another member across it.
 
 use std::cmp::Ordering;
 use std::ops::Range;
@@ -26,7 +26,7 @@ use super::string::STRING;
 use super::value::Held;
 use super::{Dialect, Flags, KeyUse, Reply, Spec, c_text, glob_matches};
 
-/// What SSCAN, HSCAN and ZSCAN have in common.
+/// The defaults for the specs of SSCAN, HSCAN and ZSCAN.
 pub(super) const SCAN_MEMBERS: Spec = Spec {
     arity: -3,
     flags: Flags::READONLY,
@@ -37,11 +37,10 @@ pub(super) const SCAN_MEMBERS: Spec = Spec {
     ..STRING
 };
 
-/// A member of a value, or the name of a field, and what belongs to it, if anything does.
+/// A scanned member or field, with its score or value if it has one.
 pub(super) type Entry = (Bytes, Option<Bytes>);
 
-/// Does SSCAN, HSCAN or ZSCAN. `page` takes a cursor and how many entries are wanted, and gives
-/// them with the next cursor.
+/// Runs SSCAN, HSCAN or ZSCAN. `page` maps a cursor and a count to the entries and the next cursor.
 pub(super) fn scan_members<T: Held>(
     call: &mut Call,
     page: impl FnOnce(&T, u64, usize) -> (Vec<Entry>, u64),
@@ -49,7 +48,7 @@ pub(super) fn scan_members<T: Held>(
     scan_parts(call, Scanned::Members, page)
 }
 
-/// The same of what has these options.
+/// Runs a collection scan that accepts the options of `scanned`.
 pub(super) fn scan_parts<T: Held>(
     call: &mut Call,
     scanned: Scanned,
@@ -68,13 +67,14 @@ pub(super) fn scan_parts<T: Held>(
     Ok(page_reply(next, texts.flatten().collect()).into())
 }
 
-/// A page, as every scan answers with it.
+/// Builds a scan reply: the next cursor and the page.
 pub(super) fn page_reply(next: u64, texts: Vec<Bytes>) -> Reply {
     let texts = texts.into_iter().map(Reply::Bulk).collect();
     Reply::Array(vec![Reply::bulk(next.to_string()), Reply::Array(texts)])
 }
 
-/// The places of about `count` members of a table from a cursor on, and the next page's cursor.
+/// Returns the index range of about `count` members of `table` from `cursor` on, and the next
+/// cursor.
 pub(super) fn table_page<T>(
     table: &Sequence<Named<T>>,
     cursor: u64,
@@ -89,7 +89,7 @@ pub(super) fn table_page<T>(
     let mut rest = table.range(full - 1..table.len()).map(Named::digest);
     let Some(mut last) = rest.next() else { return (begin..table.len(), 0) };
     for (end, digest) in (full..).zip(rest) {
-        // No cursor is between two members with one digest.
+        // A cursor cannot separate two members with the same digest.
         if digest != last {
             return (begin..end, between(last, digest).reverse_bits());
         }
@@ -98,15 +98,15 @@ pub(super) fn table_page<T>(
     (begin..table.len(), 0)
 }
 
-/// Of the numbers above `last`, up to `next`, the one that ends with the most zeros. With its bits
-/// the other way round it is as small as the cursors of a real server are.
+/// Returns the number in `last + 1..=next` with the most trailing zeros. Bit-reversed, it is as
+/// small as a real server's cursors.
 fn between(last: u64, next: u64) -> u64 {
     let same = (last ^ next).leading_zeros();
     next & !(u64::MAX >> 1 >> same)
 }
 
-/// Reads a cursor as C's `strtoul` does: nothing at all is 0, a sign is allowed, a negative number
-/// counts down from 2^64, and a byte of zero ends it.
+/// Parses a cursor like C's `strtoul`: the empty string is 0, a sign is allowed, a negative number
+/// wraps around from 2^64, and a NUL byte ends it. Newer versions are stricter.
 pub(super) fn read_cursor(text: &[u8], dialect: &Dialect) -> Result<u64, Reply> {
     let cursor = match dialect.cursors_are_numbers {
         false => parse_cursor(text),
@@ -131,27 +131,27 @@ fn parse_cursor(text: &[u8]) -> Option<u64> {
     Some(if negative { number.wrapping_neg() } else { number })
 }
 
-/// What is gone through.
+/// The target of a scan, which determines the options it accepts.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Scanned {
     Keys,
-    /// Those of one value: they have no types.
+    /// The members of a collection; TYPE is not accepted.
     Members,
-    /// Those of a hash, whose values may be left out.
+    /// The fields of a hash; NOVALUES is accepted.
     Fields,
 }
 
-/// What is wanted of a page.
+/// The MATCH, COUNT, TYPE and NOVALUES options of a scan.
 pub(super) struct ScanOptions {
     pattern: Bytes,
-    /// At least 1.
+    /// The COUNT option; at least 1.
     pub count: usize,
     pub type_name: Option<Bytes>,
     names_only: bool,
 }
 
 impl ScanOptions {
-    /// Reads `[MATCH pattern] [COUNT count]` and, for keys, `[TYPE type]`, in any order.
+    /// Parses `[MATCH pattern] [COUNT count]` and, for keys, `[TYPE type]`, in any order.
     pub fn read(words: &[Bytes], scanned: Scanned) -> Result<ScanOptions, Reply> {
         let pattern = Bytes::from_static(b"*");
         let mut options = ScanOptions { pattern, count: 10, type_name: None, names_only: false };
@@ -186,7 +186,7 @@ impl ScanOptions {
     }
 }
 
-/// The pattern that even an empty name matches.
+/// Whether `pattern` is `*`, which matches even the empty name.
 pub(super) fn matches_all(pattern: &[u8]) -> bool {
     pattern == b"*"
 }
@@ -201,7 +201,7 @@ mod tests {
         Named::new(format!("member:{number}").into(), ())
     }
 
-    /// Others come and go between two pages: the even ones stay.
+    /// Odd members are added and removed between pages; the even ones stay.
     #[test]
     fn who_is_there_all_the_while_is_given_once() {
         const STAYING: u64 = 500;

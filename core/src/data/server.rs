@@ -1,9 +1,9 @@
-//! Commands on the server as a whole: is it there, what time is it, away with everything.
+//! Server-wide commands: PING, ECHO, TIME, DBSIZE, FLUSHALL and FLUSHDB.
 //!
-//! The rule (Redis 7.0, `server.c: pingCommand`, `echoCommand`, `timeCommand`; `db.c:
-//! flushallCommand`): DBSIZE counts keys that are expired but not deleted yet. FLUSHALL and FLUSHDB
-//! propagate as given even when there was nothing to flush; ASYNC and SYNC make no difference to
-//! what anybody can observe.
+//! The rule (Redis 7.0, `server.c: pingCommand`, `echoCommand`, `timeCommand`;
+//! `db.c: flushallCommand`): DBSIZE counts expired keys that are not yet deleted. FLUSHALL and
+//! FLUSHDB are propagated verbatim even if there was nothing to flush; ASYNC and SYNC make no
+//! observable difference.
 
 use bytes::Bytes;
 
@@ -11,7 +11,7 @@ use super::execute::{Call, Done};
 use super::string::READ_FAST;
 use super::{Categories, Flags, Group, Reply, Row, Spec};
 
-/// What most rows of this file have in common.
+/// The defaults for the specs of server-wide commands.
 const SERVER: Spec = Spec { group: Group::Server, ..Spec::BLANK };
 
 const ANY_TIME_FAST: Flags = Flags::LOADING.with(Flags::STALE).with(Flags::FAST);
@@ -96,7 +96,7 @@ fn ping(call: &mut Call) -> Done {
     }
 }
 
-/// The unix time: whole seconds, and the microseconds of the current one.
+/// TIME: the Unix time as seconds and microseconds.
 fn time(call: &mut Call) -> Done {
     let now = call.context.now;
     let parts = [now.seconds(), now.micros() % 1_000_000];

@@ -1,10 +1,10 @@
-//! SHA-1 (FIPS 180-4): 20 bytes that tell two texts apart.
+//! SHA-1 (FIPS 180-4).
 //!
-//! It is no protection against anybody; two servers compare their keys by it.
+//! Used for digests, such as those by which two servers compare their datasets; not for security.
 
 pub(super) const DIGEST_BYTES: usize = 20;
 const BLOCK_BYTES: usize = 64;
-/// The length of the text stands at the end of the last block.
+/// The size of the message length field at the end of the last block.
 const LENGTH_BYTES: usize = 8;
 
 pub(super) fn sha1(text: &[u8]) -> [u8; DIGEST_BYTES] {
@@ -23,7 +23,7 @@ pub(super) fn sha1(text: &[u8]) -> [u8; DIGEST_BYTES] {
     digest
 }
 
-/// The same in hexadecimal digits, as digests are told.
+/// Returns the SHA-1 of `text` in lowercase hex.
 pub fn sha1_hex(text: &[u8]) -> String {
     let half = |bits: u8| char::from_digit(bits.into(), 16).expect("four bits are one digit");
     sha1(text).iter().flat_map(|byte| [half(byte >> 4), half(byte & 15)]).collect()

@@ -1,32 +1,33 @@
-//! Up to which size a value keeps its small form, and how large it may become.
+//! Encoding thresholds and size limits of values.
 
-/// The settings of a server that its values depend on; each field says which one it is.
+/// The configuration parameters that determine the encodings and size limits of values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Sizes {
-    /// `proto-max-bulk-len`: the bytes of the longest string.
+    /// `proto-max-bulk-len`: the maximum length of a string.
     pub string_bytes: u64,
-    /// `hash-max-listpack-entries`.
+    /// `hash-max-listpack-entries`: the most fields in a listpack hash.
     pub hash_entries: u64,
-    /// `hash-max-listpack-value`.
+    /// `hash-max-listpack-value`: the longest field or value in a listpack hash.
     pub hash_value_bytes: u64,
-    /// `set-max-intset-entries`.
+    /// `set-max-intset-entries`: the most members in an intset.
     pub set_integers: u64,
-    /// `zset-max-listpack-entries`.
+    /// `zset-max-listpack-entries`: the most members in a listpack sorted set.
     pub zset_entries: u64,
-    /// `zset-max-listpack-value`.
+    /// `zset-max-listpack-value`: the longest member in a listpack sorted set.
     pub zset_value_bytes: u64,
-    /// `list-max-listpack-size`: entries of a node if positive, else a class of bytes.
+    /// `list-max-listpack-size`: the entries per node if positive, otherwise a size class from -1
+    /// (4 KB) to -5 (64 KB).
     pub list_node: i64,
-    /// `stream-node-max-bytes`; 0 is no limit.
+    /// `stream-node-max-bytes`; 0 means no limit.
     pub stream_node_bytes: u64,
-    /// `stream-node-max-entries`; 0 is no limit.
+    /// `stream-node-max-entries`; 0 means no limit.
     pub stream_node_entries: u64,
-    /// `hll-sparse-max-bytes`.
+    /// `hll-sparse-max-bytes`: the maximum size of a sparse HyperLogLog.
     pub hll_sparse_bytes: u64,
 }
 
 impl Sizes {
-    /// As a server has them that is told nothing.
+    /// The default configuration.
     pub const USUAL: Sizes = Sizes {
         string_bytes: 512 << 20,
         hash_entries: 512,

@@ -1,6 +1,7 @@
-//! A server for the unit tests of commands: type a line, read what redis-cli would print.
+//! A server for unit tests of commands: runs command lines and checks the replies as redis-cli
+//! prints them.
 //!
-//! The clock stands at unix time 1,000,000 seconds.
+//! The clock is fixed at Unix time 1,000,000 seconds.
 
 use bytes::Bytes;
 
@@ -12,7 +13,7 @@ use super::{
 use crate::words::Time;
 use crate::words::{quote_arg, split_bytes};
 
-/// What happens to keys, but for misses.
+/// The event classes that tests record by default; key misses are excluded.
 const ALL_TYPES: Classes = Classes::GENERIC
     .with(Classes::NEW)
     .with(Classes::EXPIRED)
@@ -38,7 +39,7 @@ impl Server {
         Server { keyspace: Keyspace::new(), role, databases: DATABASES }
     }
 
-    /// One without a cluster.
+    /// Creates a standalone master, without cluster mode.
     pub fn alone() -> Server {
         Server { databases: 1, ..Server::master() }
     }
@@ -47,7 +48,7 @@ impl Server {
         self.role = role;
     }
 
-    /// Runs each line and compares the printed reply.
+    /// Runs each line and asserts its printed reply.
     pub fn replies(&mut self, table: &[(&str, &str)]) {
         for (line, expected) in table {
             let reply = self.run(line).reply;
@@ -56,7 +57,7 @@ impl Server {
         }
     }
 
-    /// Runs each line and compares what replicas are told: calls divided by ` | `.
+    /// Runs each line and asserts its propagated commands, joined by ` | `.
     pub fn propagates(&mut self, table: &[(&str, &str)]) {
         for (line, expected) in table {
             assert_eq!(join(&self.run(line)), *expected, "{line}");
@@ -68,12 +69,12 @@ impl Server {
         join(&active_expire(&mut self.keyspace, &mut context, budget))
     }
 
-    /// Runs each line and compares what is told of keys: events divided by ` | `.
+    /// Runs each line and asserts its keyspace events, joined by ` | `.
     pub fn tells(&mut self, table: &[(&str, &str)]) {
         self.tells_of(ALL_TYPES, table);
     }
 
-    /// The same, misses included.
+    /// Runs each line and asserts its keyspace events, including key misses.
     pub fn tells_misses(&mut self, table: &[(&str, &str)]) {
         self.tells_of(ALL_TYPES.with(Classes::MISSED), table);
     }
@@ -93,7 +94,7 @@ impl Server {
         self.run_in(&mut self.context(), line)
     }
 
-    /// Runs a line for a client that has waited for this key.
+    /// Runs a line as a client that was unblocked by `key`.
     pub fn run_woken(&mut self, key: &'static str, line: &str) -> Outcome {
         let mut context = self.context();
         context.woken_by = Some(Bytes::from(key));

@@ -1,8 +1,7 @@
-//! What a key may hold: one of six types, each in its folder.
+//! The value of a key: one of six data types.
 //!
-//! A type tells the same things of itself as any other ([`Kind`]); what it can do besides is known
-//! only to its own commands, which come to it through [`Held`]. A value is a snapshot of itself: a
-//! clone costs nothing.
+//! All types implement a common interface ([`Kind`]); a type's own commands reach the concrete type
+//! through [`Held`]. Values are persistent data structures, so a clone is an O(1) snapshot.
 
 use bytes::Bytes;
 
@@ -15,46 +14,51 @@ use super::set::Set;
 use super::stream::Stream;
 use super::zset::Zset;
 
-/// What a key holds.
+/// The value of a key.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Value {
-    /// In the form that these bytes have when they come anew.
+    /// A string whose encoding (`int`, `embstr` or `raw`) follows from its content.
     String(Bytes),
-    /// A string that was changed in place: it stays beside its object, however short it is.
+    /// A string that was modified in place: its encoding is `raw`, however short it is.
     Raw(Bytes),
-    /// A number that INCRBYFLOAT has spelled: it is kept as a text, even if it has no fraction.
+    /// A result of INCRBYFLOAT: never encoded as `int`, even without a fraction.
     Spelled(Bytes),
+    /// A list.
     List(List),
+    /// A set.
     Set(Set),
+    /// A sorted set.
     Zset(Zset),
+    /// A hash.
     Hash(Hash),
+    /// A stream.
     Stream(Stream),
 }
 
-/// What every type of value can tell of itself.
+/// The operations that every data type implements.
 pub(super) trait Kind {
-    /// The word that TYPE answers with.
+    /// The type name that TYPE returns.
     fn type_name(&self) -> &'static str;
 
-    /// The word that OBJECT ENCODING answers with.
+    /// The encoding name that OBJECT ENCODING returns.
     fn encoding(&self) -> &'static str;
 
-    /// Whether nothing is left in it: then its key goes.
+    /// Whether the value is empty, so that its key must be deleted.
     fn is_empty(&self) -> bool;
 
-    /// The byte that stands for its type and form in an RDB file.
+    /// The RDB type byte for the value's type and encoding.
     fn rdb_type(&self) -> u8;
 
-    /// Writes it as in an RDB file, without its type.
+    /// Appends the value in RDB format, without the type byte.
     fn save(&self, file: &mut Vec<u8>);
 
-    /// Takes it into what DEBUG DIGEST tells (`debug.c: xorObjectDigest`).
+    /// Adds the value to a DEBUG DIGEST (`debug.c: xorObjectDigest`).
     fn mix(&self, digest: &mut Mixed);
 
-    /// How many bytes of memory it takes, its object included (`object.c: objectComputeSize`).
+    /// The memory usage in bytes, including the object header (`object.c: objectComputeSize`).
     fn memory(&self) -> usize;
 
-    /// The same within a short time, however large it is: by the mean of some of its elements.
+    /// A fast estimate of the memory usage, from a sample of the elements.
     fn weight(&self) -> usize {
         self.memory()
     }
@@ -62,14 +66,14 @@ pub(super) trait Kind {
     fn elements(&self) -> usize;
 }
 
-/// A type as its own commands see it.
+/// A collection type, with conversions to and from its [`Value`] variant.
 pub(super) trait Held: Kind + Default + Sized {
     fn of(value: &Value) -> Option<&Self>;
     fn of_mut(value: &mut Value) -> Option<&mut Self>;
     fn into_value(self) -> Value;
 }
 
-/// Makes a variant of [`Value`] what its type sees.
+/// Implements the conversions between each named type and its [`Value`] variant.
 macro_rules! held {
     ($($name:ident),*) => {
         $(impl Held for $name {
@@ -102,12 +106,12 @@ impl Value {
         }
     }
 
-    /// The word that TYPE answers with.
+    /// The type name that TYPE returns.
     pub fn type_name(&self) -> &'static str {
         self.kind().type_name()
     }
 
-    /// The word that OBJECT ENCODING answers with.
+    /// The encoding name that OBJECT ENCODING returns.
     pub fn encoding(&self) -> &'static str {
         match self {
             Value::Raw(_) => Encoding::Raw.name(),
@@ -116,7 +120,7 @@ impl Value {
         }
     }
 
-    /// The text of a string.
+    /// The bytes of a string value; `None` for other types.
     pub fn text(&self) -> Option<&Bytes> {
         match self {
             Value::String(text) | Value::Raw(text) | Value::Spelled(text) => Some(text),
@@ -131,8 +135,8 @@ impl Value {
         }
     }
 
-    /// Whose commands can wait for a key that holds such a value (`blocked.c:
-    /// getBlockedTypeByType`).
+    /// The group of commands that can block on a key of this type
+    /// (`blocked.c: getBlockedTypeByType`).
     pub(super) fn awaited_by(&self) -> Option<Group> {
         match self {
             Value::List(_) => Some(Group::List),
@@ -142,7 +146,7 @@ impl Value {
         }
     }
 
-    /// Whether it may have groups, of which clients must learn when they go.
+    /// Whether the value is a stream, whose deletion must wake clients blocked on its groups.
     pub(super) fn has_groups(&self) -> bool {
         matches!(self, Value::Stream(_))
     }
@@ -175,7 +179,7 @@ impl Value {
         self.kind().elements()
     }
 
-    /// In how many pieces of memory it lies (`lazyfree.c: lazyfreeGetFreeEffort`), about.
+    /// The approximate number of allocations (`lazyfree.c: lazyfreeGetFreeEffort`).
     pub(super) fn pieces(&self) -> usize {
         const NODE_BYTES: usize = 8_192;
         match (self, self.encoding()) {
@@ -200,7 +204,7 @@ impl Kind for Bytes {
         Encoding::of(self).name()
     }
 
-    /// An empty string is a value.
+    /// Always false: an empty string is not deleted.
     fn is_empty(&self) -> bool {
         false
     }

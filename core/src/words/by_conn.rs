@@ -1,15 +1,14 @@
-//! What an owner keeps for each of its connections, found by the connection's name.
+//! A map from connection id to per-connection state.
 //!
-//! The problem: a node in a cluster of a thousand has two thousand connections, and each message
-//! asks for one of them. The idea: names are counted upwards, so they are sorted as they come; and
-//! an entry lies at most as far from the first as its number says, exactly there unless others have
-//! ended in between. So the search begins there, and goes back in growing steps. Whoever was asked
-//! for to be changed is mostly asked for again, so its place is remembered.
+//! A node in a cluster of a thousand has two thousand connections and looks one up for every
+//! message. Ids are allocated in ascending order, so a vector of them stays sorted, and an entry's
+//! index is at most its id minus the first id (exactly that, unless connections in between have
+//! closed). The search starts there and gallops backwards. The index of the last mutable lookup is
+//! cached, because the same connection is usually looked up again.
 
 use super::ConnId;
 
-/// A value for each connection, in the order of their names: those that the owner opened, then
-/// those that it accepted.
+/// A map keyed by `ConnId`. Iterates in id order: outbound connections, then accepted ones.
 #[derive(Clone, Debug)]
 pub struct ByConn<T> {
     opened: Side<T>,
@@ -19,7 +18,7 @@ pub struct ByConn<T> {
 #[derive(Clone, Debug)]
 struct Side<T> {
     list: Vec<(ConnId, T)>,
-    /// Where the last one was that was asked for to be changed.
+    /// Cached index of the last `get_mut` hit.
     last: usize,
 }
 
@@ -31,39 +30,45 @@ impl<T> Default for ByConn<T> {
 }
 
 impl<T> ByConn<T> {
+    /// Returns the value for a connection.
     pub fn get(&self, id: ConnId) -> Option<&T> {
         let side = self.side(id);
         let at = side.place(id).ok()?;
         Some(&side.list[at].1)
     }
 
+    /// Returns the value for a connection, mutably.
     pub fn get_mut(&mut self, id: ConnId) -> Option<&mut T> {
         let side = self.side_mut(id);
         side.last = side.place(id).ok()?;
         Some(&mut side.list[side.last].1)
     }
 
-    /// Adds a connection that is not there.
+    /// Adds a connection. Panics if it is already present.
     pub fn insert(&mut self, id: ConnId, value: T) {
         let side = self.side_mut(id);
         let at = side.place(id).expect_err("a connection is added once");
         side.list.insert(at, (id, value));
     }
 
+    /// Removes a connection and returns its value.
     pub fn remove(&mut self, id: ConnId) -> Option<T> {
         let side = self.side_mut(id);
         let at = side.place(id).ok()?;
         Some(side.list.remove(at).1)
     }
 
+    /// The number of connections.
     pub fn len(&self) -> usize {
         self.opened.list.len() + self.accepted.list.len()
     }
 
+    /// Whether the map has no connections.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
+    /// Iterates over the entries in id order.
     pub fn iter(&self) -> impl Iterator<Item = (ConnId, &T)> + '_ {
         self.opened.list.iter().chain(&self.accepted.list).map(|(id, value)| (*id, value))
     }
@@ -78,7 +83,7 @@ impl<T> ByConn<T> {
 }
 
 impl<T> Side<T> {
-    /// Where a name is, or else would be.
+    /// Returns `Ok(index)` of `id`, or `Err(insertion point)`, like `binary_search`.
     fn place(&self, id: ConnId) -> Result<usize, usize> {
         let list = &self.list;
         if list.get(self.last).is_some_and(|&(known, _)| known == id) {

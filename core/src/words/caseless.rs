@@ -1,16 +1,16 @@
-//! Names of commands in any case, as numbers, so that one of hundreds is found without a look at
-//! their letters.
+//! A case-insensitive hash table for command names, which are packed into integers for fast
+//! comparison.
 
 const NAME_BYTES_MAX: usize = 31;
 
-/// Things by their short names, in any case.
+/// A map keyed by short names (at most 31 bytes), ignoring ASCII case.
 pub struct ByName<T> {
-    /// Each is at the place that its name asks for, or close behind. Most places are empty.
+    /// Open addressing with linear probing; at most a quarter of the buckets are used.
     places: Vec<Option<(Caseless, T)>>,
 }
 
 impl<T: Copy> ByName<T> {
-    /// Of two with one name, the last one counts.
+    /// Builds the map. If a name occurs twice, the last entry wins.
     pub fn of(things: Vec<(&str, T)>) -> ByName<T> {
         let mut all = ByName { places: vec![None; (things.len() * 4).next_power_of_two()] };
         for (name, thing) in things {
@@ -22,11 +22,12 @@ impl<T: Copy> ByName<T> {
         all
     }
 
+    /// Looks up a name, ignoring ASCII case.
     pub fn get(&self, name: &[u8]) -> Option<T> {
         self.places[self.place(Caseless::of(name)?)].map(|(_, thing)| thing)
     }
 
-    /// Where a name is, or would be.
+    /// Returns the bucket that holds `name`, or the empty bucket where it would go.
     fn place(&self, name: Caseless) -> usize {
         let mask = self.places.len() - 1;
         let [first, second, ..] = name.0;
@@ -38,17 +39,17 @@ impl<T: Copy> ByName<T> {
     }
 }
 
-/// A short name; the same for each way to write it.
+/// A lower-cased name and its length, packed into four words.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Caseless([u64; 4]);
 
 impl Caseless {
-    /// Nothing if it is longer than any name of a command is.
+    /// Packs a name; `None` if it is longer than `NAME_BYTES_MAX`.
     fn of(name: &[u8]) -> Option<Caseless> {
         if name.len() > NAME_BYTES_MAX {
             return None;
         }
-        // What is behind the letters is no part of the name, even if it is a zero.
+        // The length is included, so that trailing zero bytes differ from padding.
         let mut words = [0, 0, 0, (name.len() as u64) << 56];
         for (word, letters) in words.iter_mut().zip(name.chunks(8)) {
             let lower = letters.iter().map(|letter| u64::from(letter.to_ascii_lowercase()));

@@ -1,8 +1,8 @@
 //! Seeded randomness: one stream per owner.
 //!
-//! A die belongs to one node, link or client, and is part of its state. Its stream is named by the
-//! world's seed, the owner's name and its incarnation, so that a fault in one corner, or one more
-//! node, does not reshuffle the rest: a learner can compare two futures.
+//! Each node, link and client has its own RNG as part of its state. The stream is derived from the
+//! world's seed, the owner's name and its incarnation, so that a fault or an extra node does not
+//! change the random numbers of the others and two runs remain comparable.
 
 use std::collections::BTreeSet;
 
@@ -11,13 +11,13 @@ use rand_pcg::Pcg32;
 
 use super::Digest;
 
-/// A stream of random draws that belongs to one owner.
+/// A deterministic random number generator (PCG32) owned by one node, link or client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Dice(Pcg32);
 
 impl Dice {
-    /// The stream of `owner` in a world of this seed; each restart of the owner is another
-    /// incarnation and so another stream.
+    /// Creates the RNG of `owner` for a world seed. Each restart of the owner is a new
+    /// `incarnation` and gets a different stream.
     pub fn new(seed: u64, owner: &str, incarnation: u32) -> Dice {
         let mut name = Digest::new();
         name.bytes(owner.as_bytes());
@@ -25,7 +25,7 @@ impl Dice {
         Dice(Pcg32::new(seed, name.value()))
     }
 
-    /// A uniform draw from `0..limit`; 0 when `limit` is 0 or 1.
+    /// Returns a uniform sample from `0..limit`; 0 when `limit` is 0 or 1.
     pub fn below(&mut self, limit: u64) -> u64 {
         if limit <= 1 {
             return 0;
@@ -34,18 +34,19 @@ impl Dice {
         (product >> 64) as u64
     }
 
-    /// A uniform draw from `0..limit` for small limits, which takes half as long.
+    /// Returns a uniform index in `0..limit`, for small limits. Uses 32 random bits, so it takes
+    /// half as long as `below`.
     pub fn place(&mut self, limit: usize) -> usize {
         let product = u64::from(self.0.next_u32()) * limit as u64;
         (product >> 32) as usize
     }
 
-    /// Different draws from `0..limit`, the least first: so many, or all that there are. Each
-    /// choice is as likely as any other.
+    /// Samples `count` distinct values from `0..limit` (all of them if there are fewer), in
+    /// ascending order. Every subset is equally likely.
     pub fn several(&mut self, count: usize, limit: usize) -> Vec<usize> {
         let mut drawn = BTreeSet::new();
-        // The limit rises with each draw. If one comes again, the number that the limit has brought
-        // stands in: it cannot be among the others (Robert Floyd).
+        // Floyd's algorithm: the limit grows by one per sample, and a duplicate is replaced by the
+        // new highest value, which cannot be in the set yet.
         for highest in limit.saturating_sub(count)..limit {
             let draw = self.below(highest as u64 + 1) as usize;
             if !drawn.insert(draw) {
@@ -55,19 +56,19 @@ impl Dice {
         drawn.into_iter().collect()
     }
 
-    /// The stream that a number stands for. Drawn from another one, it serves a single matter: that
-    /// one has made one draw, however many the matter takes.
+    /// Creates an RNG from a seed. Used to fork a child RNG: the parent advances by one sample,
+    /// however many the child consumes.
     pub fn of(number: u64) -> Dice {
         Dice(Pcg32::new(number, 0))
     }
 
-    /// From here on, the draws are others, which a number chooses.
+    /// Switches to a different stream, derived from the current state and `by`.
     pub fn turn(&mut self, by: u64) {
         let bits = self.bits();
         self.0 = Pcg32::new(bits ^ by, bits);
     }
 
-    /// Sixty-four random bits.
+    /// Returns 64 random bits.
     pub fn bits(&mut self) -> u64 {
         self.0.next_u64()
     }

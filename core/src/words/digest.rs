@@ -1,8 +1,8 @@
 //! A fixed 64-bit digest, equal on every machine and in every version.
 //!
-//! FNV-1a over 64-bit words, with a final mix. It compares runs; it protects nothing.
+//! FNV-1a over 64-bit words, with a final mix. It is used to compare runs and is not cryptographic.
 
-/// A running digest of words and bytes.
+/// An incremental 64-bit hash of integers and byte strings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Digest(u64);
 
@@ -13,16 +13,17 @@ impl Default for Digest {
 }
 
 impl Digest {
+    /// Creates an empty digest.
     pub const fn new() -> Digest {
         Digest(0xcbf2_9ce4_8422_2325)
     }
 
-    /// Takes one word in.
+    /// Adds a 64-bit word to the digest.
     pub fn word(&mut self, word: u64) {
         self.0 = (self.0 ^ word).wrapping_mul(0x0000_0100_0000_01b3).rotate_left(29);
     }
 
-    /// Takes bytes in, with their length, so that `ab` and `c` differ from `a` and `bc`.
+    /// Adds a length-prefixed byte string, so that `ab`, `c` differs from `a`, `bc`.
     pub fn bytes(&mut self, bytes: &[u8]) {
         self.word(bytes.len() as u64);
         let (words, rest) = bytes.as_chunks::<8>();
@@ -34,7 +35,7 @@ impl Digest {
         }
     }
 
-    /// The digest of all that was taken in.
+    /// Returns the final hash value.
     pub fn value(self) -> u64 {
         let mut mixed = self.0;
         mixed = (mixed ^ (mixed >> 32)).wrapping_mul(0xd6e8_feb8_6659_fd93);

@@ -1,35 +1,36 @@
-//! A text file as people's editors save it: its bytes as text, and back.
+//! Decoding and encoding of text files: character encoding, byte order mark and line endings.
 //!
-//! The problem: a file comes as UTF-8 with or without a byte order mark, as UTF-16, or in a code
-//! page of Windows, and with three kinds of line end. The idea: this is the one place that reads
-//! text files, for the program and for the page, so that all of these are the same text. What is
-//! not certain is not guessed: the reader names the line, the cause and the remedy.
+//! A file may be UTF-8 with or without a byte order mark, UTF-16, or in a Windows code page, with
+//! any of three line endings. The CLI and the web app read all text files here, so that all these
+//! forms yield the same text. An ambiguous encoding is not guessed: the error gives the line, the
+//! cause and the fix.
 //!
-//! What is certain, in this order:
+//! Detection rules, in order:
 //!
-//! 1. A byte order mark says what the file is.
+//! 1. A byte order mark determines the encoding.
 //! 2. A file that begins with an ASCII character and a zero byte, in either order, is UTF-16.
 //! 3. A file that is valid UTF-8 is UTF-8.
-//! 4. A file without any UTF-8 character outside ASCII is in a code page of Windows if all other
-//!    bytes mean the same in the five code pages for Latin letters (1250, 1252, 1254, 1257, 1258),
-//!    and no two letters among them stand side by side, as they do in other scripts.
+//! 4. A file without any UTF-8 character outside ASCII is in a Windows code page if all its other
+//!    bytes mean the same in the five Latin code pages (1250, 1252, 1254, 1257, 1258), and no two
+//!    non-ASCII letters are adjacent, as they would be in other scripts.
 //!
-//! Lines end with `\n` or `\r\n`, as they are. A lone `\r` ends a line, too, and becomes `\n`.
+//! `\n` and `\r\n` are preserved. A lone `\r` also ends a line and is converted to `\n`.
 
 use std::borrow::Cow;
 use std::fmt;
 
 use super::TextError;
 
-/// A text file that was read.
+/// A decoded text file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Document<'a> {
-    /// Without the byte order mark. UTF-8 with usual line ends is not copied.
+    /// The text, without the byte order mark. Borrowed for UTF-8 with `\n` or `\r\n` line endings.
     pub text: Cow<'a, str>,
+    /// The file's original format, for writing it back.
     pub form: Form,
 }
 
-/// How a file spells its text.
+/// The encoding, byte order mark and line endings of a text file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Form {
     encoding: Encoding,
@@ -50,7 +51,7 @@ enum ByteOrder {
     Big,
 }
 
-/// The byte order mark.
+/// Whether a file starts with a byte order mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Mark {
     Absent,
@@ -59,19 +60,20 @@ enum Mark {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum LineEnds {
-    /// As they stand in the text.
+    /// Line endings are written as they are in the text.
     Kept,
-    /// `\r` alone, where the text has `\n`.
+    /// The file has a lone `\r` where the text has `\n`.
     Return,
 }
 
-/// Why a file is not read.
+/// An error decoding a text file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unreadable {
-    /// From 1.
+    /// The line number, starting at 1.
     pub line: usize,
+    /// The column, cause and suggested fix.
     pub error: TextError,
-    /// The line, as far as it can be shown.
+    /// The part of the line that was decoded before the error.
     pub text: String,
 }
 
@@ -86,7 +88,8 @@ impl fmt::Display for Unreadable {
 const UTF8_MARK: &[u8] = b"\xef\xbb\xbf";
 const SAVE_AS_UTF8: &str = "in your editor, choose the encoding UTF-8 and save it as UTF-8 text";
 
-/// How files begin that editors offer to save, but that hold no plain text.
+/// Magic numbers of formats that editors can save but that cannot be read here, with their error
+/// messages.
 const FORMATS: &[(&[u8], &str)] = &[
     (b"PK\x03\x04", "this is a ZIP archive or a document of a word processor, not a text file"),
     (b"{\\rtf", "this is a document in Rich Text Format, not a text file"),
@@ -97,7 +100,7 @@ const FORMATS: &[(&[u8], &str)] = &[
 ];
 
 impl<'a> Document<'a> {
-    /// Reads the bytes of a whole file.
+    /// Detects the encoding of a whole file and decodes it.
     pub fn read(bytes: &'a [u8]) -> Result<Document<'a>, Unreadable> {
         if let Some((_, message)) = FORMATS.iter().find(|(lead, _)| bytes.starts_with(lead)) {
             return Err(unreadable("", 0, *message, "save it as plain text, in UTF-8"));
@@ -119,7 +122,7 @@ impl<'a> Document<'a> {
 }
 
 impl Form {
-    /// A text as the bytes of a file of this form; nothing if the encoding lacks a character.
+    /// Encodes `text` in this format; `None` if the encoding cannot represent a character.
     pub fn write(self, text: &str) -> Option<Vec<u8>> {
         let text = match self.ends {
             LineEnds::Kept => Cow::Borrowed(text),
@@ -138,7 +141,7 @@ impl Form {
     }
 }
 
-/// The encoding, as far as the first bytes say it, and what follows the byte order mark.
+/// Detects the encoding from the first bytes, and returns the bytes after the byte order mark.
 fn told_by_its_beginning(bytes: &[u8]) -> (Encoding, Mark, &[u8]) {
     let (little, big) = (Encoding::Utf16(ByteOrder::Little), Encoding::Utf16(ByteOrder::Big));
     match bytes {
@@ -147,7 +150,7 @@ fn told_by_its_beginning(bytes: &[u8]) -> (Encoding, Mark, &[u8]) {
         [1..=0x7f, 0, ..] => (little, Mark::Absent, bytes),
         [0, 1..=0x7f, ..] => (big, Mark::Absent, bytes),
         _ => match bytes.strip_prefix(UTF8_MARK) {
-            // Files that were put together from several may begin with several marks.
+            // Concatenated files may start with several byte order marks.
             Some(mut body) => {
                 while let Some(rest) = body.strip_prefix(UTF8_MARK) {
                     body = rest;
@@ -173,7 +176,7 @@ fn from_utf16(bytes: &[u8], order: ByteOrder) -> Result<String, Unreadable> {
     Err(unreadable(&text, 0, message, SAVE_AS_UTF8))
 }
 
-/// The mistake of a file that is neither UTF-8 nor certainly anything else.
+/// The error for invalid UTF-8 at byte `at`, when no other encoding was detected.
 fn no_utf8(bytes: &[u8], at: usize) -> Unreadable {
     let before = String::from_utf8_lossy(&bytes[..at]);
     let byte = bytes[at];
@@ -185,7 +188,7 @@ fn no_utf8(bytes: &[u8], at: usize) -> Unreadable {
     unreadable(&before, 1, message, SAVE_AS_UTF8)
 }
 
-/// A mistake just after a text.
+/// Builds an error located just after the text `before`.
 fn unreadable(before: &str, length: usize, message: impl Into<String>, help: &str) -> Unreadable {
     let (before, _) = with_line_feeds(Cow::Borrowed(before));
     let last = before.rsplit('\n').next().unwrap_or("");
@@ -196,14 +199,15 @@ fn unreadable(before: &str, length: usize, message: impl Into<String>, help: &st
     }
 }
 
-/// What the bytes from 0x80 to 0x9F mean in all Windows code pages for Latin letters.
+/// The bytes in 0x80..=0x9F that mean the same in all Latin Windows code pages.
 #[rustfmt::skip]
 const MARKS: &[(u8, char)] = &[
     (0x80, '€'), (0x82, '‚'), (0x84, '„'), (0x85, '…'), (0x86, '†'), (0x87, '‡'), (0x89, '‰'),
     (0x8b, '‹'), (0x91, '‘'), (0x92, '’'), (0x93, '“'), (0x94, '”'), (0x95, '•'), (0x96, '–'),
     (0x97, '—'), (0x99, '™'), (0x9b, '›'),
 ];
-/// The characters above them that are the same there, too. Their bytes are their numbers.
+/// The characters from 0xA0 up that all Latin Windows code pages share. Each byte equals its code
+/// point.
 const SHARED: &str = "\u{a0}¤¦§©«¬\u{ad}®°±´µ¶·»ÄÉÓÖ×Üßäéóö÷ü";
 
 fn windows_character(byte: u8) -> Option<char> {
@@ -221,7 +225,7 @@ fn windows_byte(character: char) -> Option<u8> {
     }
 }
 
-/// Whether bytes that are no UTF-8 are certainly of a Windows code page; see rule 4 above.
+/// Whether non-UTF-8 bytes are unambiguously in a Windows code page (rule 4 of the module).
 fn is_windows(bytes: &[u8]) -> bool {
     let is_letter = |byte: &u8| *byte >= 0xc0;
     bytes.utf8_chunks().all(|chunk| chunk.valid().is_ascii())
@@ -233,7 +237,7 @@ fn from_windows(bytes: &[u8]) -> String {
     bytes.iter().filter_map(|&byte| windows_character(byte)).collect()
 }
 
-/// A text in which each line ends with `\n` or `\r\n`.
+/// Converts lone `\r` to `\n`, so that every line ends with `\n` or `\r\n`.
 fn with_line_feeds(text: Cow<'_, str>) -> (Cow<'_, str>, LineEnds) {
     if !has_odd_returns(text.as_bytes()) {
         return (text, LineEnds::Kept);
@@ -247,7 +251,7 @@ fn with_line_feeds(text: Cow<'_, str>) -> (Cow<'_, str>, LineEnds) {
             clean.push_str(&line.replace('\r', "\n"));
             break;
         };
-        // Some programs write `\r\r\n`: that is one end, not two.
+        // Some programs write `\r\r\n`: that is one line ending, not two.
         let kept = body.trim_end_matches('\r');
         clean.push_str(&kept.replace('\r', "\n"));
         clean.push_str(if kept.len() < body.len() { "\r\n" } else { "\n" });
@@ -258,7 +262,7 @@ fn with_line_feeds(text: Cow<'_, str>) -> (Cow<'_, str>, LineEnds) {
 /// Whether a `\r` is followed by anything but `\n`.
 fn has_odd_returns(bytes: &[u8]) -> bool {
     let mut rest = bytes;
-    // In a long text this is much faster than the loop.
+    // Fast path: much faster than the loop on long texts.
     if !bytes.contains(&b'\r') {
         return false;
     }
@@ -325,7 +329,7 @@ mod tests {
     #[test]
     fn what_is_not_certain_is_refused_with_its_place() {
         let cases: [(&[u8], (usize, usize), &str); 8] = [
-            // A letter that is another one in Central Europe.
+            // A byte that is a different letter in code page 1250.
             (b"a\nvoil\xe0\n", (2, 5), "`\u{e0}`"),
             // Cyrillic, Chinese, and one damaged letter in a UTF-8 file.
             (b"a\r\n\xcf\xf0\xe8\xe2\xe5\xf2", (2, 1), "CF"),

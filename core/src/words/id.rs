@@ -1,4 +1,4 @@
-//! Who and where: node ids, addresses, actors, connections, events.
+//! Identifiers: node ids, addresses, and the ids of actors, connections and events.
 
 use std::fmt;
 use std::net::Ipv4Addr;
@@ -7,12 +7,12 @@ use serde::{Deserialize, Serialize};
 
 use super::Dice;
 
-/// A node's name on the cluster bus: 160 random bits, printed as 40 lower-case hex digits.
+/// A cluster node id: 160 random bits, printed as 40 lower-case hex digits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeId([u8; 20]);
 
 impl NodeId {
-    /// Draws a fresh id (Redis: `getRandomHexChars`).
+    /// Generates a random id (Redis: `getRandomHexChars`).
     pub fn random(dice: &mut Dice) -> NodeId {
         let mut id = [0; 20];
         for chunk in id.chunks_mut(8) {
@@ -22,7 +22,7 @@ impl NodeId {
         NodeId(id)
     }
 
-    /// Reads exactly 40 hex digits in lower case; anything else names no node.
+    /// Parses exactly 40 lower-case hex digits; `None` for anything else.
     pub fn parse(text: &[u8]) -> Option<NodeId> {
         let digits: &[u8; 40] = text.try_into().ok()?;
         let value = |digit: u8| match digit {
@@ -37,8 +37,8 @@ impl NodeId {
         Some(NodeId(id))
     }
 
-    /// The name of whoever listens at an address. Without a cluster, servers and Sentinels know a
-    /// server by its address only.
+    /// Derives an id from an address. Outside cluster mode, servers and Sentinels identify a server
+    /// by its address only.
     pub fn at(addr: Addr) -> NodeId {
         let mut id = [0; 20];
         id[..4].copy_from_slice(&addr.ip.octets());
@@ -46,6 +46,7 @@ impl NodeId {
         NodeId(id)
     }
 
+    /// The 20 raw bytes of the id.
     pub fn as_bytes(&self) -> &[u8; 20] {
         &self.0
     }
@@ -82,12 +83,14 @@ impl<'de> Deserialize<'de> for NodeId {
     }
 }
 
-/// Where a node listens: for clients on `port`, for the other nodes on `bus_port`.
+/// A node's address: its IP, client port and cluster bus port.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Addr {
-    /// Unspecified (0.0.0.0) while the node has not learned its own address.
+    /// The IP address; unspecified (0.0.0.0) while the node has not learned its own address.
     pub ip: Ipv4Addr,
+    /// The client port.
     pub port: u16,
+    /// The cluster bus port; 0 if there is none.
     pub bus_port: u16,
 }
 
@@ -97,7 +100,7 @@ impl Addr {
         Addr { ip, port, bus_port: 0 }
     }
 
-    /// The same from two words.
+    /// Parses an IP and a port into an address without a bus port.
     pub fn parse(ip: &str, port: &str) -> Option<Addr> {
         Some(Addr::of(ip.parse().ok()?, port.parse().ok()?))
     }
@@ -108,23 +111,24 @@ impl Addr {
     }
 }
 
-/// A participant of the world: a server or a client, by its dense index.
+/// The dense index of a server or client in the world.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct ActorId(pub u16);
 
 impl ActorId {
-    /// The universe itself: the person's steps and the network's own events.
+    /// The pseudo-actor that owns the user's steps and the network's own events.
     pub const WORLD: ActorId = ActorId(u16::MAX);
 }
 
-/// One end of a TCP connection, as its owner names it: the owner counts those it opens from 0 up,
-/// the world numbers those it accepts, with the top bit set.
+/// The id of one end of a TCP connection, local to its owner. The owner numbers outbound
+/// connections from 0; the world numbers accepted ones, with the top bit set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct ConnId(pub u32);
 
 impl ConnId {
+    /// The bit that is set in the ids of accepted connections.
     pub const ACCEPTED: u32 = 1 << 31;
 
     /// Whether the owner accepted this connection (rather than opened it).
@@ -133,14 +137,16 @@ impl ConnId {
     }
 }
 
-/// An event's name: its owner, and how many events that owner had before. Adding a node therefore
-/// renames no other event.
+/// An event id: the owning actor and a per-actor sequence number, so that adding a node changes no
+/// other event's id.
 ///
-/// There are many of them, so no byte is spent on alignment; 32 bits for the count would be used up
-/// by real clients in some hours.
+/// Packed, because there are many events. A 32-bit count would overflow within hours under real
+/// clients.
 #[repr(Rust, packed(2))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct EventId {
+    /// The actor that the event belongs to.
     pub owner: ActorId,
+    /// The number of earlier events of the same actor.
     pub count: u64,
 }

@@ -2,23 +2,29 @@
 
 use serde::{Deserialize, Serialize};
 
-/// One aspect of a run.
+/// One aspect of a run that the stage can show or hide.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Layer {
+    /// The keys stored on each node.
     Keys,
+    /// Clients and their commands.
     Clients,
     /// Cluster bus messages, and which nodes know each other.
     Messages,
     /// Failure detection and elections.
     Opinions,
+    /// Replication between masters and replicas.
     Replication,
+    /// Persistence: the data on each node's disk.
     Disk,
+    /// Memory usage.
     Memory,
     /// Pub/Sub subscriptions and the consumer groups of streams.
     Channels,
 }
 
 impl Layer {
+    /// All layers, in declaration order.
     pub const ALL: [Layer; 8] = [
         Layer::Keys,
         Layer::Clients,
@@ -55,15 +61,18 @@ impl Layer {
 pub struct Layers(u8);
 
 impl Layers {
+    /// Whether the set contains `layer`.
     pub const fn has(self, layer: Layer) -> bool {
         self.0 & (1 << layer as u8) != 0
     }
 
+    /// Returns the set with `layer` added if absent, or removed if present.
     #[must_use]
     pub const fn toggled(self, layer: Layer) -> Layers {
         Layers(self.0 ^ (1 << layer as u8))
     }
 
+    /// Iterates over the layers in the set, in declaration order.
     pub fn iter(self) -> impl Iterator<Item = Layer> {
         Layer::ALL.into_iter().filter(move |&layer| self.has(layer))
     }

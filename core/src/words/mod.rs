@@ -1,4 +1,4 @@
-//! The words that every other layer speaks: time, dice, ids, slots, digests, quoted text.
+//! Base types shared by the whole crate: time, RNG, ids, hash slots, digests and argument quoting.
 
 mod by_conn;
 mod caseless;

@@ -1,10 +1,10 @@
-//! Arguments on a line of text: how `redis-cli` splits them, and how we print them.
+//! Splitting a line into arguments as `redis-cli` does, and quoting arguments for display.
 //!
-//! The rule (Redis 7.0, `sds.c: sdssplitargs`): arguments stand between blanks. `"..."` may hold
-//! blanks and the escapes `\n \r \t \b \a \xNN`; after any other character a backslash stands for
-//! that character alone. `'...'` holds everything as it is, but `\'` for a quote. A quote may open
-//! in the middle of an argument; one that closes must be followed by a blank or the end. Outside
-//! of quotes a backslash is a backslash.
+//! The rule (Redis 7.0, `sds.c: sdssplitargs`): arguments are separated by whitespace. `"..."` may
+//! contain whitespace and the escapes `\n \r \t \b \a \xNN`; a backslash before any other character
+//! yields that character. `'...'` is literal, except for `\'`. A quote may open in the middle of an
+//! argument; a closing quote must be followed by whitespace or the end of the line. Outside quotes
+//! a backslash is literal.
 //!
 //! [`quote_arg`] prints any bytes so that [`split_args`] reads the same bytes back.
 
@@ -14,13 +14,14 @@ use bytes::Bytes;
 
 use super::{TextError, Typed};
 
-/// One argument, and where it stands in the line.
+/// One argument and its position in the line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Word {
+    /// The argument, unquoted and unescaped.
     pub bytes: Bytes,
-    /// In characters, from 1.
+    /// The start column, in characters, from 1.
     pub column: usize,
-    /// In characters, with the quotes.
+    /// The length in the line, in characters, including quotes.
     pub length: usize,
 }
 
@@ -30,14 +31,17 @@ pub struct Word {
 pub struct QuoteError {
     /// The column of the quote at fault, in characters, from 1.
     pub column: usize,
+    /// The kind of error.
     pub problem: QuoteProblem,
 }
 
-/// The two mistakes that one can make with quotes.
+/// The kind of a quoting error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum QuoteProblem {
+    /// A quote is never closed.
     #[error("this quote is never closed")]
     Unclosed,
+    /// A closing quote is not followed by whitespace or the end of the line.
     #[error("a closing quote must be followed by a space or the end of the line")]
     Glued,
 }
@@ -52,18 +56,17 @@ impl From<QuoteError> for TextError {
     }
 }
 
-/// The arguments of a line, as `redis-cli` would send them.
+/// Splits a line into arguments as `redis-cli` does.
 pub fn split_args(line: &str) -> Result<Vec<Bytes>, QuoteError> {
     split_bytes(line.as_bytes()).map_err(|fault| fault.in_text(line))
 }
 
-/// The arguments of a line of bytes, as the server reads an inline command; the error's column
-/// counts bytes.
+/// Splits a line of bytes as the server splits an inline command. The error's column counts bytes.
 pub fn split_bytes(line: &[u8]) -> Result<Vec<Bytes>, QuoteError> {
     Ok(read_words(line)?.into_iter().map(|(bytes, _, _)| bytes.into()).collect())
 }
 
-/// The arguments of a line, each with its place.
+/// Splits a line into arguments, with the position of each.
 pub fn split_words(line: &str) -> Result<Vec<Word>, QuoteError> {
     let words = read_words(line.as_bytes()).map_err(|fault| fault.in_text(line))?;
     let (mut counted, mut column) = (0, 1);
@@ -76,14 +79,14 @@ pub fn split_words(line: &str) -> Result<Vec<Word>, QuoteError> {
 }
 
 impl QuoteError {
-    /// The same fault with its column in characters.
+    /// Converts the error's column from bytes to characters.
     fn in_text(self, line: &str) -> QuoteError {
         let before = line.char_indices().take_while(|&(at, _)| at + 1 < self.column).count();
         QuoteError { column: before + 1, ..self }
     }
 }
 
-/// Each word with the places where it starts and ends.
+/// Returns each argument with its start and end byte offsets.
 fn read_words(line: &[u8]) -> Result<Vec<(Vec<u8>, usize, usize)>, QuoteError> {
     let mut words = Vec::new();
     let mut at = 0;
@@ -99,7 +102,7 @@ fn read_words(line: &[u8]) -> Result<Vec<(Vec<u8>, usize, usize)>, QuoteError> {
     }
 }
 
-/// Reads one word from `at`; where it ends.
+/// Appends the argument that starts at `at` to `word`, and returns its end offset.
 fn read_word(line: &[u8], mut at: usize, word: &mut Vec<u8>) -> Result<usize, QuoteError> {
     while let Some(&byte) = line.get(at) {
         match byte {
@@ -121,7 +124,8 @@ fn read_word(line: &[u8], mut at: usize, word: &mut Vec<u8>) -> Result<usize, Qu
     Ok(at)
 }
 
-/// Reads what is between the quote at `open` and its match; where the rest of the line begins.
+/// Appends the quoted string that opens at `open` to `word`. Returns the offset after the closing
+/// quote; `None` if there is none.
 fn read_quoted(line: &[u8], open: usize, word: &mut Vec<u8>) -> Option<usize> {
     let quote = line[open];
     let mut at = open + 1;
@@ -138,7 +142,8 @@ fn read_quoted(line: &[u8], open: usize, word: &mut Vec<u8>) -> Option<usize> {
     }
 }
 
-/// The byte that an escape stands for, and how many bytes it takes with its backslash.
+/// Decodes the escape after a backslash. Returns the byte and the escape's length, including the
+/// backslash.
 fn unescape(escape: &[u8]) -> (u8, usize) {
     let digit = |byte: u8| char::from(byte).to_digit(16).map(|digit| digit as u8);
     match *escape {
@@ -156,13 +161,13 @@ fn unescape(escape: &[u8]) -> (u8, usize) {
     }
 }
 
-/// White space as C's `isspace` has it.
+/// C's `isspace`.
 fn is_space(byte: &u8) -> bool {
     matches!(byte, b' ' | b'\t'..=b'\r')
 }
 
-/// An argument as a person would type it: bare if that is safe, else in double quotes. Visible
-/// UTF-8 text is kept; invisible characters and binary data are escaped.
+/// Formats an argument as a user would type it: bare if that is safe, else in double quotes.
+/// Visible UTF-8 text is kept; invisible characters and binary data are escaped.
 pub fn quote_arg(bytes: &[u8]) -> String {
     // A preview may be cut in the middle of its last character.
     let is_binary = str::from_utf8(bytes).is_err_and(|error| error.error_len().is_some());
@@ -203,7 +208,8 @@ fn is_visible(character: char) -> bool {
     !is_format && !character.is_control() && !character.is_whitespace()
 }
 
-/// An argument in ASCII. Digests and saved runs contain this form, so it must not change.
+/// Formats an argument in ASCII, quoted if necessary. Digests and saved runs contain this form, so
+/// it must not change.
 pub(crate) fn escape_arg(bytes: &[u8]) -> String {
     let is_safe = |&byte: &u8| byte.is_ascii_graphic() && byte != b'"' && byte != b'\'';
     if !bytes.is_empty() && bytes.iter().all(is_safe) {

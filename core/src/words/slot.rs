@@ -1,8 +1,8 @@
-//! Hash slots: where a key lives.
+//! Hash slots: the key-to-slot mapping, slot ranges and slot sets.
 //!
 //! The rule (Redis 7.0, `cluster.c: keyHashSlot`): CRC16 (XMODEM) of the key modulo 16,384. If the
 //! key has a `{` and, after it, a `}` with at least one byte between the first of each, then only
-//! those bytes are hashed: the *hash tag* by which one puts keys together.
+//! those bytes are hashed: the *hash tag*, which forces keys into the same slot.
 
 use std::fmt;
 use std::sync::Arc;
@@ -18,15 +18,17 @@ pub const SLOT_COUNT: u16 = 16_384;
 pub struct Slot(u16);
 
 impl Slot {
-    /// The slot of this number, or `None` if there is no such slot.
+    /// Returns the slot with this number; `None` if it is 16384 or more.
     pub const fn new(number: u64) -> Option<Slot> {
         if number < SLOT_COUNT as u64 { Some(Slot(number as u16)) } else { None }
     }
 
+    /// The slot number.
     pub const fn number(self) -> u16 {
         self.0
     }
 
+    /// The slot number as an array index.
     pub const fn index(self) -> usize {
         self.0 as usize
     }
@@ -60,10 +62,12 @@ pub fn slot_of_key(key: &[u8]) -> Slot {
     Slot(crc16::State::<crc16::XMODEM>::calculate(hash_tag(key)) % SLOT_COUNT)
 }
 
-/// A run of slots, both ends included.
+/// An inclusive range of slots.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct SlotRange {
+    /// The first slot of the range.
     pub first: Slot,
+    /// The last slot of the range, inclusive.
     pub last: Slot,
 }
 
@@ -79,8 +83,7 @@ impl fmt::Display for SlotRange {
 
 const WORDS: usize = SLOT_COUNT as usize / 64;
 
-/// A set of slots, shared until it changes: the bitmap that every bus message carries. The empty
-/// one takes no memory.
+/// A copy-on-write set of slots: the bitmap in every bus message. The empty set does not allocate.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct SlotSet(Option<Arc<Bits>>);
 
@@ -89,32 +92,36 @@ pub struct SlotSet(Option<Arc<Bits>>);
 struct Bits {
     words: [u64; WORDS],
     count: u16,
-    /// The exclusive or of a random-looking word per member, kept up to date.
+    /// The XOR of the hashes of all slots in the set, updated incrementally.
     fingerprint: u64,
 }
 
 static NO_BITS: Bits = Bits { words: [0; WORDS], count: 0, fingerprint: 0 };
 
 impl SlotSet {
+    /// The empty set.
     pub const EMPTY: SlotSet = SlotSet(None);
 
     fn bits(&self) -> &Bits {
         self.0.as_deref().unwrap_or(&NO_BITS)
     }
 
+    /// The number of slots in the set.
     pub fn len(&self) -> u16 {
         self.bits().count
     }
 
+    /// Whether the set has no slots.
     pub fn is_empty(&self) -> bool {
         self.0.is_none()
     }
 
+    /// Whether the set contains `slot`.
     pub fn contains(&self, slot: Slot) -> bool {
         self.words()[slot.index() / 64] >> (slot.index() % 64) & 1 == 1
     }
 
-    /// Adds a slot; whether it was missing.
+    /// Adds a slot. Returns whether it was absent.
     pub fn insert(&mut self, slot: Slot) -> bool {
         if self.contains(slot) {
             return false;
@@ -123,7 +130,7 @@ impl SlotSet {
         true
     }
 
-    /// Takes a slot out; whether it was there.
+    /// Removes a slot. Returns whether it was present.
     pub fn remove(&mut self, slot: Slot) -> bool {
         if !self.contains(slot) {
             return false;
@@ -139,12 +146,12 @@ impl SlotSet {
         true
     }
 
-    /// The slots of both.
+    /// Returns the union of the two sets.
     pub fn with(&self, other: &SlotSet) -> SlotSet {
         if self.is_empty() { other.clone() } else { self.iter().chain(other.iter()).collect() }
     }
 
-    /// Its slots that the other one does not have.
+    /// Returns the slots of this set that are not in `other`.
     pub fn without(&self, other: &SlotSet) -> SlotSet {
         if self.same(other) {
             return SlotSet::EMPTY;
@@ -152,11 +159,12 @@ impl SlotSet {
         self.iter().filter(|&slot| !other.contains(slot)).collect()
     }
 
-    /// Whether both are the same set: at once if they share their memory.
+    /// Whether the sets are equal; O(1) if they share their bitmap.
     pub fn same(&self, other: &SlotSet) -> bool {
         self.shares_with(other) || self == other
     }
 
+    /// Whether both sets share one bitmap (pointer equality), or both are empty.
     pub fn shares_with(&self, other: &SlotSet) -> bool {
         match (&self.0, &other.0) {
             (Some(one), Some(other)) => Arc::ptr_eq(one, other),
@@ -164,14 +172,14 @@ impl SlotSet {
         }
     }
 
-    /// Whether both are the same set, whatever they say of some slots.
+    /// Whether the sets are equal, ignoring the slots in `some`.
     pub fn same_but_for(&self, other: &SlotSet, some: &SlotSet) -> bool {
         let words = self.words().iter().zip(other.words()).zip(some.words());
         self.same(other) || words.into_iter().all(|((one, other), some)| (one ^ other) & !some == 0)
     }
 
-    /// Whether both are the same set. If they are, they share their memory from then on, so that
-    /// the next comparison takes no time.
+    /// Whether the sets are equal. If so, `self` takes over `other`'s bitmap, so that the next
+    /// comparison is O(1).
     pub fn is_or_becomes(&mut self, other: &SlotSet) -> bool {
         if self.shares_with(other) {
             return true;
@@ -183,7 +191,7 @@ impl SlotSet {
         same
     }
 
-    /// A word that is equal for equal sets, and hardly ever for different ones.
+    /// A 64-bit hash of the set, in O(1).
     pub fn fingerprint(&self) -> u64 {
         self.bits().fingerprint
     }
@@ -203,7 +211,7 @@ impl SlotSet {
         })
     }
 
-    /// The set as ascending runs.
+    /// The set as maximal ranges, in ascending order.
     pub fn ranges(&self) -> Vec<SlotRange> {
         let mut ranges: Vec<SlotRange> = Vec::new();
         for slot in self.iter() {
@@ -232,7 +240,7 @@ impl Bits {
     }
 }
 
-/// A word that stands for one slot in a fingerprint (the mix of SplitMix64).
+/// Hashes one slot for the fingerprint (the SplitMix64 mix).
 fn mark(slot: Slot) -> u64 {
     let mut word = (u64::from(slot.0) + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     word = (word ^ (word >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);

@@ -1,25 +1,27 @@
-//! Mistakes in text: where, what, and what would have been right.
+//! Parse errors with a position and a hint, and "did you mean" suggestions.
 //!
-//! Only text can be wrong; everything else in this program is a reply or an event. So every parser
-//! of a line answers with a [`TextError`], and whoever knows file and line adds them.
+//! Only text input can be invalid; every other outcome in the simulator is a reply or an event.
+//! Each line parser returns a [`TextError`], and the caller adds the file and line number.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// A mistake in one line of text.
+/// An error in one line of text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TextError {
-    /// Where it begins, in characters, from 1.
+    /// The start column, in characters, from 1.
     pub column: usize,
-    /// How many characters are at fault; 0 if something is missing there.
+    /// The number of offending characters; 0 if something is missing at `column`.
     pub length: usize,
+    /// A description of the error.
     pub message: String,
-    /// What would have been right.
+    /// A hint on how to fix the error; may be empty.
     pub help: String,
 }
 
 impl TextError {
+    /// Creates an error that spans `length` characters from `column`.
     pub fn new(
         column: usize,
         length: usize,
@@ -29,7 +31,7 @@ impl TextError {
         TextError { column, length, message: message.into(), help: help.into() }
     }
 
-    /// The same mistake in a line that has `columns` more characters before it.
+    /// Moves the error `columns` characters to the right, for text that is part of a longer line.
     pub fn shifted(mut self, columns: usize) -> TextError {
         self.column += columns;
         self
@@ -48,8 +50,8 @@ impl fmt::Display for TextError {
     }
 }
 
-/// The candidate nearest to a mistyped word: at most two edits away, and at most half of its
-/// letters. Of two that are equally near, the first.
+/// Returns the candidate closest to a mistyped word: at most two edits away, and at most half the
+/// candidate's length. The first wins a tie.
 pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let mut best: Option<(usize, &str)> = None;
     for candidate in candidates {
@@ -62,7 +64,7 @@ pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
     best.map(|(_, candidate)| candidate)
 }
 
-/// How many letters must be put in, taken out or changed to make one word of the other.
+/// The Levenshtein distance between the first 64 characters of two strings.
 fn edits_between(one: &str, other: &str) -> usize {
     let one: Vec<char> = one.chars().take(64).collect();
     let mut row: Vec<usize> = (0..=one.len()).collect();

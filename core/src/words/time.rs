@@ -1,8 +1,8 @@
 //! Time in whole microseconds.
 //!
-//! A [`Time`] is an instant on some clock: the world's (zero when the world was made) or a node's
-//! own (microseconds since the Unix epoch, as that node's clock has it). A [`Span`] is a duration.
-//! Both are integers, so that two machines never disagree about them.
+//! A [`Time`] is an instant on some clock: the world's (zero at its creation) or a node's own
+//! (microseconds since the Unix epoch, according to that node). A [`Span`] is a duration. Both are
+//! integers, so results are identical on every machine.
 
 use std::fmt;
 use std::str::FromStr;
@@ -24,30 +24,37 @@ pub struct Time(u64);
 pub struct Span(u64);
 
 impl Time {
+    /// The clock's origin.
     pub const ZERO: Time = Time(0);
+    /// The latest representable instant.
     pub const MAX: Time = Time(u64::MAX);
 
+    /// The instant `micros` microseconds after the clock's origin.
     pub const fn from_micros(micros: u64) -> Time {
         Time(micros)
     }
 
+    /// The instant `millis` milliseconds after the clock's origin; saturates.
     pub const fn from_millis(millis: u64) -> Time {
         Time(millis.saturating_mul(1_000))
     }
 
+    /// Microseconds since the clock's origin.
     pub const fn micros(self) -> u64 {
         self.0
     }
 
+    /// Whole milliseconds since the clock's origin.
     pub const fn millis(self) -> u64 {
         self.0 / 1_000
     }
 
+    /// Whole seconds since the clock's origin.
     pub const fn seconds(self) -> u64 {
         self.0 / 1_000_000
     }
 
-    /// How long after `earlier` this instant is; zero if it is not after it.
+    /// The time elapsed since `earlier`; zero if `earlier` is later.
     pub const fn since(self, earlier: Time) -> Span {
         Span(self.0.saturating_sub(earlier.0))
     }
@@ -62,30 +69,37 @@ impl std::ops::Add<Span> for Time {
 }
 
 impl Span {
+    /// The zero duration.
     pub const ZERO: Span = Span(0);
+    /// The longest representable duration.
     pub const MAX: Span = Span(u64::MAX);
 
+    /// Creates a duration from microseconds.
     pub const fn from_micros(micros: u64) -> Span {
         Span(micros)
     }
 
+    /// Creates a duration from milliseconds; saturates.
     pub const fn from_millis(millis: u64) -> Span {
         Span(millis.saturating_mul(1_000))
     }
 
+    /// Creates a duration from seconds; saturates.
     pub const fn from_secs(secs: u64) -> Span {
         Span(secs.saturating_mul(1_000_000))
     }
 
+    /// The duration in microseconds.
     pub const fn micros(self) -> u64 {
         self.0
     }
 
+    /// The duration in whole milliseconds.
     pub const fn millis(self) -> u64 {
         self.0 / 1_000
     }
 
-    /// What is left of it without another; zero if that is longer.
+    /// Subtracts `other`, saturating at zero.
     pub const fn less(self, other: Span) -> Span {
         Span(self.0.saturating_sub(other.0))
     }
@@ -126,7 +140,7 @@ impl fmt::Display for Span {
     }
 }
 
-/// Why a text is no duration.
+/// The error for a string that is not a valid duration.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a duration is a number and a unit, as in 250us, 900ms, 5s, 1.5s or 2m")]
 pub struct ParseSpanError;
@@ -134,7 +148,7 @@ pub struct ParseSpanError;
 impl FromStr for Span {
     type Err = ParseSpanError;
 
-    /// Reads `NUMBER[.FRACTION]UNIT` with the units us, ms, s, m and h; at most a century.
+    /// Parses `NUMBER[.FRACTION]UNIT` with the units us, ms, s, m and h; at most a century.
     fn from_str(text: &str) -> Result<Span, ParseSpanError> {
         let split = text.find(|c: char| c.is_ascii_alphabetic()).ok_or(ParseSpanError)?;
         let (number, unit) = text.split_at(split);

@@ -1,37 +1,36 @@
-//! A line as the keyboard typed it, after a word processor or a web page had it.
+//! Input normalization: undoes the typographic substitutions of word processors and web pages.
 //!
-//! The problem: such programs put other characters in the place of typed ones. Quotes become curly,
-//! `-` becomes a dash and `->` an arrow, a space becomes a no-break space, and characters without
-//! width come in between. The idea: undo this where a line is a command or its output, and nowhere
-//! else: in prose and between quotes these characters are what the author wrote.
+//! Such programs replace typed characters: quotes become curly, `-` becomes a dash and `->` an
+//! arrow, a space becomes a no-break space, and zero-width characters are inserted. This is undone
+//! only in commands and their output. In prose and inside quotes these characters are intentional.
 //!
-//! What is undone depends on what may be content there:
+//! The replacements depend on the kind of line:
 //!
-//! 1. The words after `$` are ASCII, so every such character is undone.
-//! 2. A Redis command may have any word as a key or a value. There a dash is only undone at the
-//!    beginning of a number, and a quote only at the beginning of a word.
-//! 3. Output is compared, not used. There every such character is undone, on both sides.
+//! 1. A step after `$` is ASCII, so every such character is replaced.
+//! 2. A Redis command may have any text as a key or value. A dash is replaced only at the start of
+//!    a number, and a quote only at the start of an argument.
+//! 3. Output is only compared, so every such character is replaced, on both sides.
 
 use std::borrow::Cow;
 
-/// What a line is, and so what may be content in it.
+/// The kind of an input line, which determines the typographic characters that are replaced in it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Typed {
-    /// What follows `$`.
+    /// A step that follows the `$` prompt.
     Verb,
     /// A Redis command.
     Call,
-    /// What a step prints.
+    /// The output of a step.
     Output,
 }
 
 impl Typed {
-    /// A line without characters of no width at its beginning, where its prompt is looked for.
+    /// Strips leading zero-width characters, so that the prompt can be recognized.
     pub fn visible(line: &str) -> &str {
         line.trim_start_matches(|character| anywhere(character) == Some(""))
     }
 
-    /// The line as it was typed.
+    /// Returns the line with typographic characters replaced by their ASCII originals.
     pub fn line(self, line: &str) -> Cow<'_, str> {
         if line.is_ascii() {
             return Cow::Borrowed(line);
@@ -41,7 +40,8 @@ impl Typed {
         Cow::Owned(typed)
     }
 
-    /// Where a column of the typed line is in the line itself; both count characters from 1.
+    /// Maps a column of the normalized line to the column in the original `line`. Both count
+    /// characters from 1.
     pub fn column(self, line: &str, column: usize) -> usize {
         let (mut read, mut written) = (0, 0);
         self.each(line, |part| {
@@ -53,7 +53,7 @@ impl Typed {
         read + column.saturating_sub(written)
     }
 
-    /// Gives what was typed for each character of a line, in order.
+    /// Calls `put` with the normalized form of each character of the line, in order.
     fn each(self, line: &str, mut put: impl FnMut(&str)) {
         let mut quote = None;
         let mut is_word_begun = false;
@@ -90,7 +90,7 @@ impl Typed {
     }
 }
 
-/// What a character of a Redis command was, if it is none that may be content there.
+/// The ASCII replacement for a character of a Redis command; `None` if the character may be data.
 fn in_call(character: char, is_word_begun: bool, rest: &str) -> Option<&'static str> {
     let typed = anywhere(character)?;
     let is_undone = match typed {
@@ -104,7 +104,7 @@ fn in_call(character: char, is_word_begun: bool, rest: &str) -> Option<&'static 
     is_undone.then_some(typed)
 }
 
-/// What was typed for a character, if no keyboard has it.
+/// The ASCII replacement for a typographic character; empty for a zero-width one.
 fn anywhere(character: char) -> Option<&'static str> {
     match character {
         _ if character.is_ascii() => None,
@@ -118,7 +118,7 @@ fn anywhere(character: char) -> Option<&'static str> {
     }
 }
 
-/// A curly quote as the keyboard has it.
+/// The straight quote for a curly one.
 fn straight(character: char) -> Option<&'static str> {
     match character {
         '\u{201c}'..='\u{201f}' => Some("\""),
@@ -131,7 +131,7 @@ fn is_curly(character: char) -> bool {
     straight(character).is_some()
 }
 
-/// Whether a character ends what a quote began.
+/// Whether `character` closes the quote `open`.
 fn is_closing(open: char, character: char) -> bool {
     match straight(open) {
         Some(typed) => straight(character) == Some(typed) || typed.starts_with(character),

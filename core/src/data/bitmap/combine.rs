@@ -1,8 +1,8 @@
-//! Bits of several strings, one by one: BITOP.
+//! BITOP: bitwise operations across strings.
 //!
 //! The rule (Redis 7.0, `bitops.c: bitopCommand`): a string that is shorter than the longest one,
-//! or that is not there, goes on with zeros. The result takes the place of whatever was there; if
-//! it is empty, the key goes.
+//! or missing, is padded with zeros. The result overwrites the destination; an empty result deletes
+//! it.
 
 use bytes::Bytes;
 
@@ -46,7 +46,7 @@ impl Operation {
         }
     }
 
-    /// What it makes of these strings, of which there is at least one.
+    /// Applies the operation to `texts`, which must not be empty.
     fn apply(self, texts: &[Bytes]) -> Vec<u8> {
         let mut made = texts[0].to_vec();
         made.resize(texts.iter().map(Bytes::len).max().unwrap_or(0), 0);

@@ -1,12 +1,12 @@
-//! Which bits of a string are set: BITCOUNT and BITPOS.
+//! BITCOUNT and BITPOS.
 //!
-//! The rule (Redis 7.0, `bitops.c: bitcountCommand, bitposCommand`): a range is of bytes, or of
-//! bits if it says so; it counts from the end where it is negative, and is drawn in to the string.
-//! BITPOS looks for a 0 beyond the end too, as if zeros followed, but not if it was told where to
-//! end.
+//! The rule (Redis 7.0, `bitops.c: bitcountCommand, bitposCommand`): a range counts bytes, or bits
+//! with the BIT option. Negative indexes count from the end, and the range is clamped to the
+//! string. BITPOS also finds a 0 past the end, as if the string were zero-padded, unless an
+//! explicit end is given.
 //!
-//! A key that is not there is answered before the range is read. In BITCOUNT, a range from one
-//! place before the end to an earlier one is empty, however short the string is.
+//! The reply for a missing key is sent before the range is parsed. In BITCOUNT, a negative start
+//! with a smaller end is an empty range, however short the string is.
 
 use std::ops::Range;
 
@@ -47,7 +47,7 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// What a range counts.
+/// The unit of a range's indexes.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Unit {
     Bytes,
@@ -55,7 +55,7 @@ enum Unit {
 }
 
 impl Unit {
-    /// Reads `[BYTE|BIT]`.
+    /// Parses `[BYTE|BIT]`.
     fn read(words: &[Bytes]) -> Result<Unit, Reply> {
         match words {
             [] => Ok(Unit::Bytes),
@@ -65,7 +65,8 @@ impl Unit {
         }
     }
 
-    /// The bits from one place to another, as far as they are in a string of this length.
+    /// Converts the inclusive range `start..=end` to bit offsets, clamped to a string of `len`
+    /// bytes.
     fn places(self, start: i64, end: i64, len: usize) -> Range<u64> {
         let bits = if self == Unit::Bits { 1 } else { 8 };
         let total = len as i64 * 8 / bits;
@@ -75,7 +76,7 @@ impl Unit {
     }
 }
 
-/// Reads `[start [end [BYTE|BIT]]]`.
+/// Parses `[start [end [BYTE|BIT]]]`.
 fn read_range(words: &[Bytes]) -> Result<(i64, Option<i64>, Unit), Reply> {
     match words {
         [] => Ok((0, None, Unit::Bytes)),
@@ -88,7 +89,7 @@ fn read_range(words: &[Bytes]) -> Result<(i64, Option<i64>, Unit), Reply> {
     }
 }
 
-/// BITCOUNT where the options come first (Redis 8.0, Valkey 8.1).
+/// BITCOUNT for versions that parse the options before the key lookup (Redis 8.0, Valkey 8.1).
 fn bitcount_in_range(call: &mut Call) -> Done {
     let words = &call.args[2..];
     if words.len() == 1 && !call.context.dialect().bits_may_have_no_end {

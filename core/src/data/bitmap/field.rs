@@ -1,15 +1,14 @@
-//! Numbers of any width in a string: BITFIELD and BITFIELD_RO.
+//! BITFIELD and BITFIELD_RO: integers of arbitrary width in a string.
 //!
 //! The rule (Redis 7.0, `bitops.c: bitfieldGeneric, checkSignedBitfieldOverflow,
-//! checkUnsignedBitfieldOverflow`): a field has a type, `i` or `u` with its number of bits, and
-//! begins at a bit, or at the so-manieth field of its type (`#2`). All steps are read before the
-//! first one is done. The string then grows up to the last bit that may be written, and stays so
-//! long, even if nothing is written after all; of that alone nobody is told.
+//! checkUnsignedBitfieldOverflow`): a field has a type, `i` or `u` with a width in bits, and starts
+//! at a bit offset or at a multiple of its width (`#2`). All operations are parsed before the first
+//! one runs. The string then grows to the last bit that may be written and keeps that length even
+//! if nothing is written; growth alone is neither notified nor propagated.
 //!
-//! A number that does not fit is cut to its lowest bits (WRAP), becomes the greatest or the least
-//! that fits (SAT), or is not written, and null is the answer (FAIL). SET tells the old number,
-//! INCRBY the new one. For an unsigned field, SET takes a negative number for one that is too
-//! great.
+//! On overflow a value is truncated to its low bits (WRAP), clamped (SAT), or not written, with a
+//! null reply (FAIL). SET returns the old value, INCRBY the new one. For an unsigned field, SET
+//! treats a negative value as too large.
 
 use bytes::BytesMut;
 
@@ -49,14 +48,14 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// Which steps a command may take.
+/// The operations that a command allows: all (BITFIELD) or only GET (BITFIELD_RO).
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Steps {
     Any,
     Reading,
 }
 
-/// What happens to a number that does not fit.
+/// The OVERFLOW mode: how a value that does not fit its field is handled.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Overflow {
     Wrap,
@@ -81,11 +80,11 @@ enum Sign {
     Unsigned,
 }
 
-/// What a field holds.
+/// The integer type of a field, such as `i16` or `u8`.
 #[derive(Clone, Copy)]
 struct Encoding {
     sign: Sign,
-    /// At most 64, and 63 without a sign.
+    /// The width: at most 64 if signed, 63 if unsigned.
     bits: u32,
 }
 
@@ -106,7 +105,7 @@ impl Encoding {
         })
     }
 
-    /// The least and the greatest number that fit.
+    /// The minimum and maximum value of the type.
     fn bounds(self) -> (i128, i128) {
         match self.sign {
             Sign::Signed => (-1 << (self.bits - 1), (1 << (self.bits - 1)) - 1),
@@ -114,7 +113,7 @@ impl Encoding {
         }
     }
 
-    /// The number that the lowest bits say.
+    /// Interprets the low bits of `bits` as a value of this type.
     fn number(self, bits: u64) -> i64 {
         let spare = u64::BITS - self.bits;
         match self.sign {
@@ -123,7 +122,8 @@ impl Encoding {
         }
     }
 
-    /// What is written for a number, if anything is.
+    /// Returns the value to store for `number` under the overflow mode; `None` if it overflows with
+    /// FAIL.
     fn fit(self, number: i128, overflow: Overflow) -> Option<i64> {
         let (least, most) = self.bounds();
         match overflow {
@@ -135,14 +135,14 @@ impl Encoding {
     }
 }
 
-/// Where a number is.
+/// The type and bit offset of an integer in the string.
 #[derive(Clone, Copy)]
 struct Field {
     encoding: Encoding,
     offset: u64,
 }
 
-/// The bytes that a field may lie in: 64 bits, wherever they begin.
+/// The most bytes a field can span: 64 bits at any alignment.
 const WINDOW_BYTES: usize = 9;
 
 impl Field {
@@ -162,8 +162,8 @@ impl Field {
         self.offset + self.encoding.bits as u64 - 1
     }
 
-    /// The bytes around it as one number, and how far its last bit is from theirs. What is beyond
-    /// the end of the string is 0.
+    /// Returns the bytes that hold the field as one big-endian integer, and the field's shift
+    /// within it. Bytes past the end of the string read as 0.
     fn window(self, text: &[u8]) -> (u128, u64) {
         let around = text.get((self.offset / 8) as usize..).unwrap_or_default();
         let byte = |place: usize| u128::from(around.get(place).copied().unwrap_or(0));
@@ -176,7 +176,7 @@ impl Field {
         self.encoding.number((window >> shift) as u64)
     }
 
-    /// Writes a number that fits; the string is long enough.
+    /// Writes `number` to the field. It must fit, and the string must be long enough.
     fn write(self, text: &mut [u8], number: i64) {
         let (window, shift) = self.window(text);
         let mask = ((1 << self.encoding.bits) - 1) << shift;
@@ -194,7 +194,7 @@ enum Action {
     Add(i64),
 }
 
-/// One thing to be done with a field.
+/// One GET, SET or INCRBY operation on a field.
 #[derive(Clone, Copy)]
 struct Step {
     field: Field,
@@ -246,7 +246,7 @@ fn bitfield(call: &mut Call, allowed: Steps) -> Done {
     Ok(if changes == 0 { reply.into() } else { bits_changed(call, reply) })
 }
 
-/// Takes all steps; the answers, and how many of them changed something.
+/// Runs all operations. Returns their replies and the number that changed the string.
 fn take_steps(steps: &[Step], text: &mut BytesMut, last_bit: u64) -> (Vec<Reply>, usize) {
     let growth = grow(text, last_bit);
     let (mut replies, mut changes) = (Vec::new(), 0);
@@ -276,7 +276,7 @@ fn take_steps(steps: &[Step], text: &mut BytesMut, last_bit: u64) -> (Vec<Reply>
 mod tests {
     use crate::data::test_server::Server;
 
-    /// Runs each line and compares the numbers in the reply.
+    /// Runs each command line and asserts the integers of its reply.
     fn answers(table: &[(&str, &str)]) {
         let mut server = Server::master();
         for (line, expected) in table {

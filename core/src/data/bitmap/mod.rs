@@ -1,9 +1,9 @@
-//! Bitmaps: strings as rows of bits. Here single bits, SETBIT and GETBIT.
+//! Bitmaps: strings as bit arrays. This module has SETBIT and GETBIT.
 //!
 //! The rule (Redis 7.0, `bitops.c: setbitCommand, getbitCommand, getBitOffsetFromArgument`): bit 0
-//! is the highest one of the first byte. A string grows with zeros up to the bit that is set; what
-//! is beyond its end reads as 0. A bit that stays what it was changes nothing, unless the string
-//! grew.
+//! is the most significant bit of the first byte. A string is zero-padded up to the bit being set;
+//! bits past its end read as 0. Setting a bit to its current value is not a change, unless the
+//! string grew.
 
 pub(in crate::data) mod combine;
 pub(in crate::data) mod count;
@@ -17,7 +17,7 @@ use crate::data::number::parse_integer;
 use crate::data::string::{READ_FAST, WRITE_GROW};
 use crate::data::{Classes, Group, KeySpec, KeyUse, Outcome, Reply, Row, Spec};
 
-/// What most rows of bitmaps have in common.
+/// The defaults for the specs of bitmap commands.
 const BITMAP: Spec = Spec { keys: KeySpec::ONE, group: Group::Bitmap, ..Spec::BLANK };
 
 pub(in crate::data) const ROWS: &[Row] = &[
@@ -49,7 +49,7 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// Reads the place of a bit. It must be in a string that a key may hold.
+/// Parses a bit offset, which must lie within the maximum string size.
 fn offset_argument(call: &Call, text: &[u8]) -> Result<u64, Reply> {
     offset_in_reach(call, parse_integer(text))
 }
@@ -60,19 +60,19 @@ fn offset_in_reach(call: &Call, offset: Option<i64>) -> Result<u64, Reply> {
     offset.ok_or_else(|| Reply::error("ERR bit offset is not an integer or out of range"))
 }
 
-/// The byte with a bit, and the bit in it.
+/// Returns the byte index and the bit mask for a bit offset.
 const fn locate(offset: u64) -> (usize, u8) {
     ((offset / 8) as usize, 0x80 >> (offset % 8))
 }
 
-/// Whether a string became longer.
+/// Whether a string had to be extended.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Growth {
     None,
     Some,
 }
 
-/// Makes a string long enough for a bit.
+/// Zero-pads `text` so that it contains the bit at `offset`.
 fn grow(text: &mut BytesMut, offset: u64) -> Growth {
     let (place, _) = locate(offset);
     if place < text.len() {
@@ -82,7 +82,8 @@ fn grow(text: &mut BytesMut, offset: u64) -> Growth {
     Growth::Some
 }
 
-/// The outcome of a call that changed bits of the key that it names first.
+/// Emits the `setbit` event for the command's first key and returns an outcome that propagates the
+/// command.
 fn bits_changed(call: &mut Call, reply: Reply) -> Outcome {
     let key = &call.args[1];
     call.notify(Classes::STRING, "setbit", key);

@@ -1,13 +1,13 @@
-//! Long rows of bits, gone through by words of eight bytes.
+//! Bit counting, searching and merging, a 64-bit word at a time.
 //!
-//! Places count from the highest bit of the first byte. They have 64 bits on every machine: a
-//! string has more bits than a browser's `usize` can count.
+//! Bit offsets count from the most significant bit of the first byte. They are `u64` on every
+//! target: a string can have more bits than a 32-bit `usize` can count.
 
 use std::ops::Range;
 
 const WORD_BYTES: usize = 8;
 
-/// The words of some bytes, the first byte being the highest; the last word is filled with zeros.
+/// Iterates over `bytes` as big-endian words; the last word is zero-padded.
 fn words(bytes: &[u8]) -> impl Iterator<Item = u64> {
     let (whole, rest) = bytes.as_chunks::<WORD_BYTES>();
     let mut last = [0; WORD_BYTES];
@@ -16,7 +16,7 @@ fn words(bytes: &[u8]) -> impl Iterator<Item = u64> {
     whole.iter().copied().chain(last).map(u64::from_be_bytes)
 }
 
-/// How many bits at these places are 1; there must be so many.
+/// Counts the set bits in a range of bit offsets, which must be in bounds.
 pub(super) fn count_ones(bytes: &[u8], places: Range<u64>) -> u64 {
     if places.is_empty() {
         return 0;
@@ -28,11 +28,12 @@ pub(super) fn count_ones(bytes: &[u8], places: Range<u64>) -> u64 {
     all - u64::from(before.count_ones() + behind.count_ones())
 }
 
-/// The first of these places with a bit of this value; there must be so many.
+/// Returns the offset of the first bit equal to `bit` in a range of bit offsets, which must be in
+/// bounds.
 pub(super) fn find(bytes: &[u8], places: Range<u64>, bit: Bit) -> Option<u64> {
     let (first, end) = ((places.start / 8) as usize, places.end.div_ceil(8) as usize);
     let matches = words(&bytes[first..end]).map(|word| if bit == Bit::One { word } else { !word });
-    // In the first word, what comes before the first place does not count.
+    // Mask off the bits of the first word that precede the range.
     let masks = [u64::MAX >> (places.start % 8)].into_iter().chain(std::iter::repeat(u64::MAX));
     let found = matches.zip(masks).map(|(word, mask)| word & mask).enumerate();
     let (index, word) = found.into_iter().find(|&(_, word)| word != 0)?;
@@ -46,8 +47,7 @@ pub(super) enum Bit {
     One,
 }
 
-/// Changes bytes with those of another string, as far as both go. The operation treats each bit for
-/// itself.
+/// Combines `others` into `bytes` with a bitwise `operation`, over their common length.
 pub(super) fn merge(bytes: &mut [u8], others: &[u8], operation: impl Fn(u64, u64) -> u64) {
     let len = bytes.len().min(others.len());
     let (words, rest) = bytes[..len].as_chunks_mut::<WORD_BYTES>();

@@ -1,76 +1,83 @@
-//! Where the keys of a call stand, if more is to be said than from where to where.
+//! Key specifications, for commands whose keys are not a simple first/last/step range.
 //!
-//! The rule (Redis 7.0, `db.c: getKeysUsingKeySpecs`, `server.h: keySpec`): each specification says
-//! where to begin, at a place or behind a word, and how to go on from there: to a last key, or to
-//! as many keys as an argument says. Some commands can only be read by a function of their own.
+//! The rule (Redis 7.0, `db.c: getKeysUsingKeySpecs`, `server.h: keySpec`): a key spec has a
+//! `begin_search` step (an index or a keyword) and a `find_keys` step (a range, or a count taken
+//! from an argument). Some commands need a custom function to find their keys.
 
 use bytes::Bytes;
 
 use super::KeyUse;
 use crate::data::parse_integer;
 
-/// Where some keys of a command stand, and what is done to them.
+/// A Redis key spec: how to locate a group of a command's keys, and how they are accessed.
 #[derive(Clone, Copy, Debug)]
 pub struct KeyRule {
+    /// The access flags of the keys.
     pub does: KeyUse,
+    /// The `begin_search` step.
     pub begin: Begin,
+    /// The `find_keys` step.
     pub find: Find,
 }
 
-/// Where to begin.
+/// The `begin_search` step of a key spec: where the search for keys starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Begin {
+    /// `index`: at a fixed argument position.
     At(i32),
-    /// Behind this word, which is looked for from a place on; a negative place counts from the end,
-    /// and the search goes backwards.
+    /// `keyword`: after this keyword, searched for from the given position. A negative position
+    /// counts from the end and searches backwards.
     After(&'static str, i32),
+    /// `unknown`: the start cannot be described by a key spec.
     Unknown,
 }
 
-/// Which arguments from there on are keys.
+/// The `find_keys` step of a key spec: which arguments are keys, relative to the start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Find {
-    /// To the last one, which is counted from the beginning, or from the end if it is negative; of
-    /// what follows only one part in `limit`, unless that is 0 or 1.
+    /// Key spec `range`: `lastkey` (relative to the start; negative counts from the end),
+    /// `keystep`, and `limit` (if above 1, only `1/limit` of the remaining arguments are keys).
     Range {
         last: i32,
         step: i32,
         limit: i32,
     },
-    /// An argument says how many there are; places count from the beginning.
+    /// Key spec `keynum`: an argument holds the number of keys. `count_at` and `first` are relative
+    /// to the start.
     Counted {
         count_at: i32,
         first: i32,
         step: i32,
     },
+    /// `unknown`: the keys cannot be described by a key spec.
     Unknown,
 }
 
 impl KeyRule {
-    /// One key at a place.
+    /// A key spec for a single key at a fixed position.
     pub const fn at(place: i32, does: KeyUse) -> KeyRule {
         KeyRule { does, begin: Begin::At(place), find: Find::Range { last: 0, step: 1, limit: 0 } }
     }
 
-    /// All arguments from a place on.
+    /// A key spec for all arguments from a position on.
     pub const fn rest(place: i32, does: KeyUse) -> KeyRule {
         let find = Find::Range { last: -1, step: 1, limit: 0 };
         KeyRule { does, begin: Begin::At(place), find }
     }
 
-    /// At a place stands a number, and behind it so many keys.
+    /// A key spec for a `numkeys` argument at a position, followed by that many keys.
     pub const fn counted(place: i32, does: KeyUse) -> KeyRule {
         let find = Find::Counted { count_at: 0, first: 1, step: 1 };
         KeyRule { does, begin: Begin::At(place), find }
     }
 
-    /// One key behind a word.
+    /// A key spec for a single key after the keyword `word`, searched for from position `from`.
     pub const fn after(word: &'static str, from: i32, does: KeyUse) -> KeyRule {
         let find = Find::Range { last: 0, step: 1, limit: 0 };
         KeyRule { does, begin: Begin::After(word, from), find }
     }
 
-    /// The places of its keys in a call, the name of the command being at 0.
+    /// Returns the positions of the matching keys in `args`; the command name is at 0.
     pub fn positions(&self, args: &[Bytes]) -> Vec<usize> {
         self.places(args).unwrap_or_default()
     }

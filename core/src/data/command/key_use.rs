@@ -1,53 +1,54 @@
-//! What a command does to its keys, as COMMAND INFO tells it in its key specifications.
+//! The access flags of key specs, as COMMAND INFO reports them.
 //!
-//! The rule (Redis 7.0, `server.h: keySpec`, `server.c: addReplyFlagsForKeyArgs`): each key
-//! specification says whether the key is read (RO), read and changed (RW), replaced (OW) or removed
-//! (RM), and what becomes of its value: access (it is shown), insert, update, delete.
+//! The rule (Redis 7.0, `server.h: keySpec`, `server.c: addReplyFlagsForKeyArgs`): each key spec
+//! states whether the key is read (RO), read and modified (RW), overwritten (OW) or removed (RM),
+//! and what happens to its value: access (it is returned), insert, update, delete.
 
-/// What is done to one group of a command's keys.
+/// The flags and notes of a key spec: how a command accesses a group of its keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct KeyUse {
-    /// The flags, as they cross the wire.
+    /// The flag names, as in the COMMAND INFO reply.
     pub flags: &'static [&'static str],
-    /// What the specification says besides.
+    /// The `notes` field of the key spec.
     pub note: Option<&'static str>,
 }
 
 impl KeyUse {
-    /// The value is read and shown.
+    /// `RO access`: the value is read and returned.
     pub const READS: KeyUse = KeyUse::of(&["RO", "access"]);
-    /// Something about the key is told, not its value.
+    /// `RO`: only metadata is read, not the value.
     pub const LOOKS_AT: KeyUse = KeyUse::of(&["RO"]);
-    /// The value is replaced, whatever it was.
+    /// `OW update`: the value is overwritten.
     pub const REPLACES: KeyUse = KeyUse::of(&["OW", "update"]);
-    /// A value is stored where none was.
+    /// `OW insert`: a value is stored only if the key is missing.
     pub const CREATES: KeyUse = KeyUse::of(&["OW", "insert"]);
-    /// The new value depends on the old one, and one of them is shown.
+    /// `RW access update`: the value is modified, and the old or new value is returned.
     pub const CHANGES: KeyUse = KeyUse::of(&["RW", "access", "update"]);
-    /// The new value depends on the old one.
+    /// `RW update`: the value is modified without being returned.
     pub const ADJUSTS: KeyUse = KeyUse::of(&["RW", "update"]);
-    /// The value grows.
+    /// `RW insert`: data is added to the value.
     pub const GROWS: KeyUse = KeyUse::of(&["RW", "insert"]);
-    /// The value grows by what is shown elsewhere.
+    /// `RW access insert`: data is added to the value, which is also read.
     pub const CHANGES_AND_GROWS: KeyUse = KeyUse::of(&["RW", "access", "insert"]);
-    /// The value loses something.
+    /// `RW delete`: data is removed from the value.
     pub const SHRINKS: KeyUse = KeyUse::of(&["RW", "delete"]);
-    /// The value is shown, and the key goes.
+    /// `RW access delete`: data is returned and removed.
     pub const TAKES: KeyUse = KeyUse::of(&["RW", "access", "delete"]);
-    /// As [`KeyUse::TAKES`], where not all of the keys can be found by their places.
+    /// `RW access delete incomplete`: like [`KeyUse::TAKES`], but the key spec may not find all
+    /// keys.
     pub const TAKES_SOME: KeyUse = KeyUse::of(&["RW", "access", "delete", "incomplete"]);
-    /// The key goes.
+    /// `RM delete`: the key is deleted.
     pub const DELETES: KeyUse = KeyUse::of(&["RM", "delete"]);
-    /// It only has a slot as a key has.
+    /// `not_key`: the argument is not a key, but is hashed to a slot like one.
     pub const NO_KEY: KeyUse = KeyUse::of(&["not_key"]);
-    /// SET, which shows the old value if it is told GET.
+    /// The flags of SET, which returns the old value with the GET option.
     pub const SETS: KeyUse = KeyUse {
         flags: &["RW", "access", "update", "variable_flags"],
         note: Some("RW and ACCESS due to the optional `GET` argument"),
     };
-    /// PFDEBUG.
+    /// `RW access`, as in PFDEBUG.
     pub const LOOKS_INTO: KeyUse = KeyUse::of(&["RW", "access"]);
-    /// PFCOUNT.
+    /// The flags of PFCOUNT, which may update the cached cardinality.
     pub const ESTIMATES: KeyUse = KeyUse {
         note: Some(
             "RW because it may change the internal representation of the key, and propagate to \
@@ -55,12 +56,12 @@ impl KeyUse {
         ),
         ..KeyUse::LOOKS_INTO
     };
-    /// BITFIELD, which may only read.
+    /// The flags of BITFIELD, which reads or writes depending on its arguments.
     pub const MAY_CHANGE: KeyUse = KeyUse {
         note: Some("This command allows both access and modification of the key"),
         ..KeyUse::SETS
     };
-    /// GETEX.
+    /// The flags of GETEX, which reads the value and changes the TTL.
     pub const READS_AND_DATES: KeyUse =
         KeyUse { note: Some("RW and UPDATE because it changes the TTL"), ..KeyUse::CHANGES };
 

@@ -1,5 +1,4 @@
-//! What is known of commands: their names, flags, keys and categories, and the table of those that
-//! are about keys.
+//! Command metadata (names, flags, keys, ACL categories) and the table of data commands.
 
 mod category;
 mod key_rule;

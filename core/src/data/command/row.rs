@@ -1,7 +1,7 @@
-//! The table of commands: each row is a [`Spec`] and the function that does it.
+//! The table of data commands: each entry is a [`Spec`] and its handler.
 //!
-//! A row stands beside its function, in the file of its data type. This file joins the files into
-//! one table and finds rows by name.
+//! Entries are defined next to their handlers, with their data type. This module joins them into
+//! one table and looks them up by name.
 
 use std::ops::Deref;
 use std::sync::LazyLock;
@@ -15,9 +15,10 @@ use crate::data::{bitmap, expire, geo, hash, hyperloglog, keys, list, object, re
 use crate::data::{set as sets, sort, stream, zset};
 use crate::words::ByName;
 
-/// One command. Everything that describes it is in its [`Spec`], to which a row dereferences.
+/// An entry of the data command table: a [`Spec`], to which it dereferences, and a handler.
 #[derive(Debug)]
 pub struct Row {
+    /// The command's metadata.
     pub spec: Spec,
     pub(in crate::data) run: fn(&mut Call) -> Done,
 }
@@ -31,8 +32,8 @@ impl Deref for Row {
 }
 
 impl Row {
-    /// Runs a call whose arity was checked. Keys that were found expired on the way were deleted
-    /// first, so their DELs go out before what the command itself propagates.
+    /// Runs the command; the caller has checked the arity. DELs for keys that were lazily expired
+    /// on the way are propagated before the command itself.
     pub fn execute(&self, keyspace: &mut Keyspace, context: &mut Context, args: &Args) -> Outcome {
         keyspace.set_now(context.uses, context.now);
         let mut call = Call { keyspace, context, spec: &self.spec, args };
@@ -84,7 +85,8 @@ const TABLES: [&[Row]; 40] = [
     sort::ROWS,
 ];
 
-/// Commands that came after Redis 7.0, or have more options since, by the versions that have them.
+/// Commands added or extended after Redis 7.0: the tables for Redis 8.0, Valkey 8.1 and Valkey 9,
+/// in that order.
 pub const NEWER: [&[&[Row]]; 3] = [
     &[hash::expire::ROWS, hash::read::NO_VALUES, zset::read::WITH_SCORE],
     &[hash::read::NO_VALUES, zset::read::WITH_SCORE, set::IF_EQUAL],
@@ -97,19 +99,19 @@ pub const NEWER: [&[&[Row]]; 3] = [
     ],
 ];
 
-/// All rows, file by file.
+/// Iterates over all data commands of Redis 7.0.
 pub fn rows() -> impl Iterator<Item = &'static Row> {
     TABLES.into_iter().flatten()
 }
 
-/// The subcommands of a command that are about keys.
+/// Iterates over the subcommands of `parent` in the data command table.
 pub fn subcommands(parent: &'static str) -> impl Iterator<Item = &'static Row> {
     let below =
         move |row: &&Row| row.name.strip_prefix(parent).is_some_and(|rest| rest.starts_with('|'));
     rows().filter(below)
 }
 
-/// The row of a subcommand, in any case.
+/// Looks up a subcommand, ignoring case.
 pub(in crate::data) fn row_of(parent: &[u8], subcommand: &[u8]) -> Option<&'static Row> {
     rows().find(|row| {
         row.name.split_once('|').is_some_and(|(command, below)| {
@@ -119,7 +121,7 @@ pub(in crate::data) fn row_of(parent: &[u8], subcommand: &[u8]) -> Option<&'stat
     })
 }
 
-/// The row of this name, in any case; a subcommand has no name of its own.
+/// Looks up a data command by name, ignoring case. Subcommands (`parent|name`) are not found.
 pub fn row(name: &[u8]) -> Option<&'static Row> {
     if name.contains(&b'|') {
         return None;

@@ -1,12 +1,12 @@
-//! What a command is, apart from what it does: name, arity, flags, keys, and its words of help.
+//! Command specs: name, arity, flags, key positions and help text.
 //!
-//! The rule (Redis 7.0, `server.c: processCommand`, `commandCheckArity`, `db.c:
-//! getKeysUsingLegacyRangeSpec`): names ignore case. A positive arity is the exact number of
-//! arguments with the name, a negative one the least number. The keys are the arguments from
+//! The rule (Redis 7.0, `server.c: processCommand`, `commandCheckArity`,
+//! `db.c: getKeysUsingLegacyRangeSpec`): names ignore case. A positive arity is the exact number of
+//! arguments including the name, a negative one the minimum. The keys are the arguments from
 //! `first` to `last` in steps; a negative `last` counts from the end.
 //!
-//! Every table of commands, here and in the layers above, describes its rows with a [`Spec`]; the
-//! arity check, the search for keys, COMMAND and the hints of the prompt all read the same one.
+//! Every command table, here and in the layers above, describes its commands with a [`Spec`]. The
+//! arity check, key extraction, COMMAND and the prompt's hints all read the same spec.
 
 use std::iter::StepBy;
 use std::ops::Range;
@@ -16,55 +16,76 @@ use bytes::Bytes;
 use super::{Categories, KeyRule, KeyUse};
 use crate::data::Reply;
 
-/// Finds the places of the keys of a call.
+/// A function that returns the positions of a command's keys (`getkeys_proc` in Redis).
 pub type PlacesOfKeys = fn(&[Bytes]) -> Vec<usize>;
 
-/// What COMMAND INFO and COMMAND DOCS tell of a command.
+/// The metadata of a command, as COMMAND INFO and COMMAND DOCS report it.
 #[derive(Clone, Copy, Debug)]
 pub struct Spec {
-    /// In lower case; of a subcommand, with its parent: `cluster|nodes`.
+    /// The lowercase name; a subcommand's includes its parent: `cluster|nodes`.
     pub name: &'static str,
+    /// The number of arguments including the name; `-n` means at least `n`.
     pub arity: i32,
+    /// The command flags.
     pub flags: Flags,
+    /// The key positions as a first/last/step range.
     pub keys: KeySpec,
-    /// What follows the name, as redis-cli hints it: `key [key ...]`.
+    /// The argument syntax, as redis-cli hints it: `key [key ...]`.
     pub usage: &'static str,
+    /// The one-line description in COMMAND DOCS.
     pub summary: &'static str,
-    /// The version of Redis that first had it.
+    /// The Redis version that introduced the command.
     pub since: &'static str,
+    /// The command group in COMMAND DOCS.
     pub group: Group,
-    /// What is done to the keys: once for all of them, or once for each.
+    /// The key access flags: one entry for all keys, or one per key.
     pub uses: &'static [KeyUse],
-    /// Where the keys stand and what is done to them, if `keys` and `uses` cannot say it all.
+    /// Full key specs, for commands that `keys` and `uses` cannot describe.
     pub rules: &'static [KeyRule],
-    /// The places of the keys, if no rule can say them.
+    /// A custom function that finds the keys, for commands that key specs cannot describe.
     pub finds: Option<PlacesOfKeys>,
-    /// How a client that spreads its calls over a cluster has to deal with it.
+    /// The command tips for cluster clients, such as `request_policy:all_shards`.
     pub tips: &'static [&'static str],
-    /// The categories that do not follow from the flags, if they are not those of the group.
+    /// The explicit ACL categories, added to those implied by the flags; `None` uses the group's.
     pub categories: Option<Categories>,
-    /// Whether the argument at this place is a user or a password, which no log tells.
+    /// Whether the argument at a position is a username or password, which logs must redact.
     pub hides: fn(&[Bytes], usize) -> bool,
 }
 
-/// The chapter of the manual that a command belongs to.
+/// The group of a command in COMMAND DOCS.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Group {
+    /// Commands on keys of any type, such as DEL and EXPIRE.
     Generic,
+    /// String commands.
     String,
+    /// List commands.
     List,
+    /// Set commands.
     Set,
+    /// Sorted set commands.
     SortedSet,
+    /// Hash commands.
     Hash,
+    /// Stream commands.
     Stream,
+    /// Bitmap commands.
     Bitmap,
+    /// HyperLogLog commands.
     HyperLogLog,
+    /// Geospatial commands.
     Geo,
+    /// Connection management commands.
     Connection,
+    /// Server management commands.
     Server,
+    /// Cluster management commands.
     Cluster,
+    /// Pub/Sub commands.
     PubSub,
+    /// Transaction commands.
     Transactions,
+    /// Scripting and function commands.
     Scripting,
 }
 
@@ -92,59 +113,81 @@ impl Group {
     }
 }
 
-/// What a command may do, and when it may run.
+/// A set of command flags (`CMD_*` in Redis), plus some internal to the simulator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Flags(u32);
 
 impl Flags {
+    /// The empty set.
     pub const NONE: Flags = Flags(0);
+    /// `write`: may modify the dataset.
     pub const WRITE: Flags = Flags(1 << 0);
+    /// `readonly`: reads keys without modifying them.
     pub const READONLY: Flags = Flags(1 << 1);
+    /// `denyoom`: may use more memory, so is rejected above `maxmemory`.
     pub const DENYOOM: Flags = Flags(1 << 2);
+    /// `admin`: an administrative command.
     pub const ADMIN: Flags = Flags(1 << 3);
+    /// `pubsub`: a Pub/Sub command.
     pub const PUBSUB: Flags = Flags(1 << 4);
+    /// `noscript`: not allowed in scripts.
     pub const NOSCRIPT: Flags = Flags(1 << 5);
+    /// `blocking`: may block the client.
     pub const BLOCKING: Flags = Flags(1 << 6);
+    /// `loading`: allowed while the dataset is loading.
     pub const LOADING: Flags = Flags(1 << 7);
+    /// `stale`: allowed on a replica with stale data.
     pub const STALE: Flags = Flags(1 << 8);
+    /// `skip_monitor`: not shown by MONITOR.
     pub const SKIP_MONITOR: Flags = Flags(1 << 9);
+    /// `skip_slowlog`: not recorded in the slow log.
     pub const SKIP_SLOWLOG: Flags = Flags(1 << 10);
+    /// `asking`: implies ASKING, so it is served for an importing slot.
     pub const ASKING: Flags = Flags(1 << 11);
+    /// `fast`: runs in constant or logarithmic time.
     pub const FAST: Flags = Flags(1 << 12);
+    /// `no_auth`: allowed before authentication.
     pub const NO_AUTH: Flags = Flags(1 << 13);
-    /// Redis does not show this flag.
+    /// `CMD_MAY_REPLICATE`: may propagate without being a write command. Not listed by COMMAND
+    /// INFO.
     pub const MAY_REPLICATE: Flags = Flags(1 << 14);
+    /// `no_mandatory_keys`: the key arguments are optional.
     pub const NO_MANDATORY_KEYS: Flags = Flags(1 << 15);
-    /// Redis does not show this flag.
+    /// `CMD_PROTECTED`: must be enabled in the configuration. Not listed by COMMAND INFO.
     pub const PROTECTED: Flags = Flags(1 << 16);
+    /// `no_async_loading`: rejected during asynchronous loading.
     pub const NO_ASYNC_LOADING: Flags = Flags(1 << 17);
+    /// `no_multi`: not allowed inside MULTI.
     pub const NO_MULTI: Flags = Flags(1 << 18);
+    /// `allow_busy`: allowed while a script is busy.
     pub const ALLOW_BUSY: Flags = Flags(1 << 19);
+    /// `movablekeys`: the first/last/step range does not describe all keys.
     pub const MOVABLE_KEYS: Flags = Flags(1 << 20);
-    /// Looks at keys that it does not name; what it propagates is not one transaction. Redis does
-    /// not show this flag.
+    /// May touch keys that are not among its arguments; its propagated commands are not wrapped in
+    /// MULTI/EXEC. Not listed by COMMAND INFO.
     pub const TOUCHES_ARBITRARY_KEYS: Flags = Flags(1 << 21);
 
-    /// The rest is what only the server itself asks its rows: inside of MULTI it runs at once.
+    /// Runs immediately inside MULTI instead of being queued. This flag and the following ones are
+    /// internal to the simulator.
     pub const AT_ONCE: Flags = Flags(1 << 22);
-    /// It runs all queued calls.
+    /// Runs the queued commands of a transaction (EXEC).
     pub const ENDS_MULTI: Flags = Flags(1 << 23);
-    /// It leaves the mark that it sets for the next call.
+    /// Sets a client flag that must survive until the next command (ASKING).
     pub const MARKS_NEXT: Flags = Flags(1 << 24);
-    /// It is served where a slot is open, whichever keys are there.
+    /// Is served for a migrating or importing slot, whichever of its keys are present (MIGRATE).
     pub const MOVES_KEYS: Flags = Flags(1 << 25);
-    /// A client may say it while it listens to channels in RESP2.
+    /// Is allowed for a RESP2 client in subscribed mode.
     pub const LISTENING: Flags = Flags(1 << 26);
-    /// Nobody is told that a key is missing.
+    /// Emits no `keymiss` event for a missing key.
     pub const LOOKS_ASIDE: Flags = Flags(1 << 27);
-    /// It writes, and gives what was there before.
+    /// Is a write that also reads its first key, as GETSET does for the old value.
     pub const GIVES_OLD: Flags = Flags(1 << 28);
-    /// The same, but only if GET is among its options.
+    /// Like `GIVES_OLD`, but only with the GET option.
     pub const MAY_GIVE_OLD: Flags = Flags(1 << 29);
 
-    /// A person says it to have another master.
+    /// Is an operator's request to change a shard's master (CLUSTER FAILOVER).
     pub const CHANGES_MASTERS: Flags = Flags(1 << 30);
-    /// It writes what it makes of the values of other keys.
+    /// Is a write that computes its result from other keys, which count as reads.
     pub const READS_OTHERS: Flags = Flags(1 << 31);
 
     const NAMES: [(Flags, &'static str); 19] = [
@@ -169,17 +212,17 @@ impl Flags {
         (Flags::MOVABLE_KEYS, "movablekeys"),
     ];
 
-    /// These flags and those.
+    /// Returns the union of `self` and `other`.
     pub const fn with(self, other: Flags) -> Flags {
         Flags(self.0 | other.0)
     }
 
-    /// These flags, but not those.
+    /// Returns `self` without the flags in `other`.
     pub const fn without(self, other: Flags) -> Flags {
         Flags(self.0 & !other.0)
     }
 
-    /// What these flags and those have in common.
+    /// Returns the intersection of `self` and `other`.
     pub const fn common(self, other: Flags) -> Flags {
         Flags(self.0 & other.0)
     }
@@ -189,37 +232,40 @@ impl Flags {
         self.0 & other.0 == other.0
     }
 
-    /// Their names, in the order in which COMMAND INFO lists them.
+    /// The names of the set flags, in COMMAND INFO order.
     pub fn names(self) -> impl Iterator<Item = &'static str> {
         let set = Flags::NAMES.into_iter();
         set.filter_map(move |(flag, name)| self.contains(flag).then_some(name))
     }
 }
 
-/// Which arguments are keys.
+/// The key positions of a command as a first/last/step range (Redis's legacy range spec).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct KeySpec {
     /// The first key's position, 0 when there are no keys.
     pub first: i32,
     /// The last key's position; -1 is the last argument, -2 the one before.
     pub last: i32,
+    /// The distance between consecutive keys.
     pub step: i32,
 }
 
 impl KeySpec {
+    /// No keys.
     pub const NONE: KeySpec = KeySpec::new(0, 0, 0);
-    /// The first argument.
+    /// The first argument is the only key.
     pub const ONE: KeySpec = KeySpec::new(1, 1, 1);
-    /// Every argument.
+    /// Every argument is a key.
     pub const ALL: KeySpec = KeySpec::new(1, -1, 1);
-    /// Every other argument, beginning with the first.
+    /// Every other argument is a key, starting with the first.
     pub const PAIRS: KeySpec = KeySpec::new(1, -1, 2);
 
+    /// Creates a range from the first position, last position and step.
     pub const fn new(first: i32, last: i32, step: i32) -> KeySpec {
         KeySpec { first, last, step }
     }
 
-    /// The positions of the keys in a call of `args_len` arguments, the name included.
+    /// Returns the key positions in a command of `args_len` arguments, including the name.
     pub fn positions(self, args_len: usize) -> StepBy<Range<usize>> {
         let len = args_len as i64;
         let last = i64::from(self.last);
@@ -230,7 +276,7 @@ impl KeySpec {
     }
 }
 
-/// The places of keys among arguments.
+/// An iterator over the positions of a command's keys.
 #[derive(Clone, Debug)]
 pub enum Positions {
     Range(StepBy<Range<usize>>),
@@ -249,7 +295,7 @@ impl Iterator for Positions {
 }
 
 impl Spec {
-    /// Nothing said yet: what a row says nothing of is as it is here.
+    /// The default spec, to be completed with struct update syntax.
     pub const BLANK: Spec = Spec {
         name: "",
         arity: 0,
@@ -267,37 +313,36 @@ impl Spec {
         hides: |_, _| false,
     };
 
-    /// The same, of this version.
+    /// Returns the spec with `since` replaced.
     pub const fn since(self, since: &'static str) -> Spec {
         Spec { since, ..self }
     }
 
-    /// The same, with tips.
+    /// Returns the spec with `tips` replaced.
     pub const fn tips(self, tips: &'static [&'static str]) -> Spec {
         Spec { tips, ..self }
     }
 
-    /// The same, of a command that does this to its keys.
+    /// Returns the spec with the key access flags replaced.
     pub const fn uses(self, uses: &'static [KeyUse]) -> Spec {
         Spec { uses, ..self }
     }
 
-    /// The same, in other categories than the rest of its group.
+    /// Returns the spec with explicit ACL categories instead of its group's.
     pub const fn within(self, categories: Categories) -> Spec {
         Spec { categories: Some(categories), ..self }
     }
 
-    /// All categories that it is in.
+    /// Returns the command's ACL categories, both explicit and implied by its flags.
     pub fn all_categories(&self) -> Categories {
         let own = self.categories.unwrap_or(Categories::of_group(self.group));
-        // Who runs a script that only reads does not just read (`server.c:
-        // setImplicitACLCategories`).
+        // Read-only scripting commands are not in `@read` (`server.c: setImplicitACLCategories`).
         let is_script = own.contains(Categories::SCRIPTING);
         let no_category = if is_script { Flags::READONLY } else { Flags::NONE };
         Categories::of_flags(self.flags.without(no_category)).with(own)
     }
 
-    /// The error of a call with too few or too many arguments. `args` begins with the name.
+    /// Returns the arity error if `args`, which includes the name, has the wrong length.
     pub fn check_arity(&self, args: &[Bytes]) -> Option<Reply> {
         let len = args.len() as i64;
         let arity = i64::from(self.arity);
@@ -305,13 +350,13 @@ impl Spec {
         (!fits).then(|| self.wrong_arity())
     }
 
-    /// The error of a call with a wrong number of arguments.
+    /// Returns the "wrong number of arguments" error for this command.
     pub fn wrong_arity(&self) -> Reply {
         let name = self.name;
         Reply::error(format!("ERR wrong number of arguments for '{name}' command"))
     }
 
-    /// The positions of the keys among the arguments of a call.
+    /// Returns the positions of the keys in `args`.
     pub fn key_positions(&self, args: &[Bytes]) -> Positions {
         match (self.finds, self.rules) {
             (Some(find), _) => Positions::List(find(args).into_iter()),
@@ -324,34 +369,36 @@ impl Spec {
         }
     }
 
-    /// The keys among the arguments of a call, which may be too short to have them all.
+    /// Returns the keys in `args`, skipping positions past its end.
     pub fn keys_of<'a>(&self, args: &'a [Bytes]) -> impl Iterator<Item = &'a Bytes> {
         self.key_positions(args).filter_map(|position| args.get(position))
     }
 
-    /// Whether a place is among so many after a word, which is looked for from `from` on.
+    /// Whether position `place` is one of the `count` arguments after the keyword `word`, which is
+    /// searched for from position `from`.
     pub fn is_after(args: &[Bytes], word: &str, from: usize, place: usize, count: usize) -> bool {
         let is_word = |arg: &Bytes| arg.eq_ignore_ascii_case(word.as_bytes());
         let found = args.iter().skip(from).position(is_word).map(|at| at + from);
         found.is_some_and(|at| (at + 1..=at + count).contains(&place))
     }
 
-    /// Whether a call gives the value that it replaces.
+    /// Whether the command, with these arguments, also reads the value that it modifies.
     pub fn gives_old(&self, args: &[Bytes]) -> bool {
         let gets = || args.iter().skip(3).any(|arg| arg.eq_ignore_ascii_case(b"GET"));
         self.flags.contains(Flags::GIVES_OLD) || self.flags.contains(Flags::MAY_GIVE_OLD) && gets()
     }
 
+    /// Whether the command has the `write` flag.
     pub fn is_write(&self) -> bool {
         self.flags.contains(Flags::WRITE)
     }
 }
 
-/// The error of a call whose name no table knows. `args` begins with the name.
+/// Returns the "unknown command" error. `args` starts with the name.
 ///
-/// It shows up to 128 bytes of the name and, all in all, about as many of the arguments; each is
-/// cut at its first zero byte. Bytes that are no UTF-8 show as replacement characters, where Redis
-/// sends them as they are.
+/// The message shows up to 128 bytes of the name and about as many of the arguments in total, each
+/// cut at its first NUL byte. Invalid UTF-8 becomes replacement characters, whereas Redis sends the
+/// raw bytes.
 pub fn unknown_command(args: &[Bytes]) -> Reply {
     const SHOWN_BYTES_MAX: usize = 128;
     let (name, rest) = args.split_first().expect("a call has a name");
@@ -370,14 +417,14 @@ pub fn unknown_command(args: &[Bytes]) -> Reply {
     Reply::error(format!("ERR unknown command '{name}', with args beginning with: {shown}"))
 }
 
-/// The error of a call of a command with subcommands that has none of this name.
+/// Returns the "unknown subcommand" error. `args` starts with the command and the subcommand.
 pub fn unknown_subcommand(args: &[Bytes]) -> Reply {
     let text = |arg: &Bytes| String::from_utf8_lossy(c_text(arg, 128)).into_owned();
     let (command, typed) = (text(&args[0]).to_ascii_uppercase(), text(&args[1]));
     Reply::error(format!("ERR unknown subcommand '{typed}'. Try {command} HELP."))
 }
 
-/// What C's `%.*s` prints: up to the first zero byte, and at most `max` bytes.
+/// Returns what C's `%.*s` prints: the bytes before the first NUL, at most `max` of them.
 pub(crate) fn c_text(bytes: &[u8], max: usize) -> &[u8] {
     let end = bytes.iter().position(|&byte| byte == 0);
     &bytes[..end.unwrap_or(bytes.len()).min(max)]

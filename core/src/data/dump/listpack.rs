@@ -1,10 +1,10 @@
-//! Small values as one piece of bytes: the listpack, in which RDB files keep them.
+//! The listpack encoding, in which RDB files store small collections.
 //!
-//! The rule (Redis 7.0, `listpack.c`): four bytes for the length of all, two for the number of
-//! entries (65535 if there are more), the entries, and a byte 255. An entry begins with how it is
-//! kept, a number or a text, and ends with its own length, to be read from behind: seven bits to a
-//! byte, the highest first, where all but the first byte have their high bit set. Numbers have
-//! their low byte first.
+//! The rule (Redis 7.0, `listpack.c`): four bytes for the total length, two for the number of
+//! entries (65535 if there are more), the entries, and the byte 255. An entry starts with its
+//! encoding, integer or string, and ends with its own length for backward traversal (the backlen):
+//! seven bits per byte, most significant first, with the high bit set in all but the first byte.
+//! Integers are little-endian.
 
 use bytes::Bytes;
 
@@ -12,11 +12,11 @@ use crate::data::number::parse_integer;
 
 const HEAD_BYTES: usize = 6;
 const END: u8 = 0xff;
-/// The length of a listpack without entries.
+/// The size of an empty listpack.
 pub(in crate::data) const EMPTY_BYTES: usize = HEAD_BYTES + 1;
 const COUNT_UNKNOWN: usize = u16::MAX as usize;
 
-/// The entries as a listpack.
+/// Encodes `entries` as a listpack.
 pub(in crate::data) fn pack<'a>(entries: impl IntoIterator<Item = &'a [u8]>) -> Vec<u8> {
     let (mut bytes, mut count) = (vec![0; HEAD_BYTES], 0);
     for entry in entries {
@@ -30,7 +30,7 @@ pub(in crate::data) fn pack<'a>(entries: impl IntoIterator<Item = &'a [u8]>) -> 
     bytes
 }
 
-/// How many bytes an entry takes in a listpack.
+/// Returns the size of `entry` in a listpack, including its backlen.
 pub(in crate::data) fn packed_len(entry: &[u8]) -> usize {
     let len = match (parse_integer(entry), entry.len()) {
         (Some(0..128), _) => 1,
@@ -77,7 +77,7 @@ fn push_number(bytes: &mut Vec<u8>, number: i64) {
     }
 }
 
-/// How many bytes the length of an entry takes behind it.
+/// Returns the size of the backlen for an entry of `len` bytes.
 fn groups(len: usize) -> usize {
     match len {
         0..128 => 1,
@@ -88,7 +88,7 @@ fn groups(len: usize) -> usize {
     }
 }
 
-/// The length of an entry, to be read from behind.
+/// Appends the backlen for an entry of `len` bytes.
 fn push_backwards(len: usize, bytes: &mut Vec<u8>) {
     let groups = groups(len);
     for group in (0..groups).rev() {
@@ -97,7 +97,7 @@ fn push_backwards(len: usize, bytes: &mut Vec<u8>) {
     }
 }
 
-/// The entries of a listpack; nothing if the bytes are none.
+/// Decodes a listpack; `None` if it is malformed.
 pub(in crate::data) fn unpack(bytes: &[u8]) -> Option<Vec<Bytes>> {
     let (head, mut rest) = bytes.split_at_checked(HEAD_BYTES)?;
     let (len, count) = head.split_at(4);
@@ -116,7 +116,7 @@ pub(in crate::data) fn unpack(bytes: &[u8]) -> Option<Vec<Bytes>> {
     (rest.len() == 1 && (count == COUNT_UNKNOWN || count == entries.len())).then_some(entries)
 }
 
-/// The entry at the front, and how many bytes it has without its length behind.
+/// Decodes the first entry. Returns it with its encoded size, excluding the backlen.
 fn read(bytes: &[u8]) -> Option<(Bytes, usize)> {
     let (&first, rest) = bytes.split_first()?;
     let number = |bytes: usize| {

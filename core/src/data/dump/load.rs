@@ -1,13 +1,12 @@
-//! Values as RDB files have them, of this version and of older ones.
+//! Decoding of RDB values, in the current and older encodings.
 //!
-//! The rule (Redis 7.0, `rdb.c: rdbLoadObject`): the byte for the type says in which form the value
-//! stands: its elements one by one, or all of them packed into one string. A collection without
-//! elements is no value, and neither is one that has a member or a field twice. In which form a
-//! value is kept from then on depends on its size here; of what came packed only the number of its
-//! elements counts.
+//! The rule (Redis 7.0, `rdb.c: rdbLoadObject`): the type byte selects the serialization: element
+//! by element, or packed into one string. An empty collection is invalid, and so is a duplicate
+//! member or field. The in-memory encoding depends on this server's size limits; for a value that
+//! arrives packed, only the number of elements counts.
 //!
-//! How we differ: what is in a packed string is always checked, as a real server does that is told
-//! `sanitize-dump-payload yes`. Without that it takes some broken values in, and may crash later.
+//! How we differ: packed strings are always validated, as with `sanitize-dump-payload yes`. Without
+//! that setting a real server accepts some corrupt values and may crash later.
 
 use bytes::Bytes;
 
@@ -38,10 +37,10 @@ const LIST_NODES: u8 = 18;
 const STREAM: u8 = 15;
 const STREAM_WITH_COUNTS: u8 = 19;
 
-/// Reads the entries of a packed string.
+/// A decoder for a packed encoding (listpack, ziplist).
 type Unpack = fn(&[u8]) -> Option<Vec<Bytes>>;
 
-/// The value at the front; nothing if it is none.
+/// Reads a type byte and its value; `None` if the data is malformed.
 pub(super) fn load(reader: &mut Reader<'_>, sizes: &Sizes) -> Option<Value> {
     let packed = Sizes { hash_value_bytes: u64::MAX, zset_value_bytes: u64::MAX, ..*sizes };
     let form = reader.byte()?;
@@ -91,8 +90,8 @@ fn hash(fields: Vec<(Bytes, Bytes)>, sizes: &Sizes) -> Option<Value> {
     Hash::of(fields, sizes).map(Held::into_value)
 }
 
-/// So many things as the number at the front says. Each takes a byte or more, so that a number that
-/// is too great ends with the bytes.
+/// Reads a count and then that many items. Each item takes at least one byte, so a bogus count
+/// fails at the end of the input.
 fn counted<T>(
     reader: &mut Reader<'_>,
     read: impl Fn(&mut Reader<'_>) -> Option<T>,
@@ -115,7 +114,7 @@ fn scored(
     counted(reader, |reader| Some((reader.string()?, score(reader)?)))
 }
 
-/// A score in digits, behind their number (`rdbLoadDoubleValue`).
+/// Reads a score stored as length-prefixed text (`rdbLoadDoubleValue`).
 fn text_score(reader: &mut Reader<'_>) -> Option<f64> {
     match reader.byte()? {
         255 => Some(f64::NEG_INFINITY),
@@ -134,16 +133,16 @@ fn packed_scores(reader: &mut Reader<'_>, unpack: Unpack) -> Option<Vec<(Bytes, 
     Some(pairs.into_iter().map(|(member, score)| (member, read_double(&score).value)).collect())
 }
 
-/// Entries two by two.
+/// Groups `entries` into pairs; `None` if their number is odd.
 fn pairs(entries: Vec<Bytes>) -> Option<Vec<(Bytes, Bytes)>> {
     let (pairs, []) = entries.as_chunks() else { return None };
     Some(pairs.iter().map(|[one, other]| (one.clone(), other.clone())).collect())
 }
 
-/// A part of a list.
+/// The container type of a quicklist node.
 enum Node {
     Packed(Unpack),
-    /// One long element.
+    /// A single large element.
     Plain,
 }
 
@@ -157,7 +156,8 @@ impl Node {
     }
 }
 
-/// The elements of all parts of a list; `next` says what comes. A part may have none.
+/// Reads the elements of all quicklist nodes; `next` reads each node's container type. A node may
+/// be empty.
 fn nodes(reader: &mut Reader<'_>, next: fn(&mut Reader<'_>) -> Option<Node>) -> Option<Vec<Bytes>> {
     let mut elements = Vec::new();
     for _ in 0..reader.plain_len()? {
@@ -171,8 +171,8 @@ fn nodes(reader: &mut Reader<'_>, next: fn(&mut Reader<'_>) -> Option<Node>) -> 
     Some(elements)
 }
 
-/// A row of integers (`intset.c: intsetValidateIntegrity`): how many bytes each takes, how many
-/// there are, and all of them, from the least to the greatest.
+/// Decodes an intset (`intset.c: intsetValidateIntegrity`): the integer width, the count, and the
+/// integers in ascending order.
 fn integers(bytes: &[u8]) -> Option<Vec<Bytes>> {
     let mut reader = Reader::new(bytes);
     let size = u32::from_le_bytes(reader.array()?) as usize;
@@ -195,7 +195,7 @@ fn integers(bytes: &[u8]) -> Option<Vec<Bytes>> {
 mod tests {
     use super::*;
 
-    /// Values without a footer, and what a real server dumps after it has restored them.
+    /// Payloads without a footer, each with what a real server dumps after restoring it.
     const FORMS: [(&[u8], &[u8]); 18] = [
         (
             b"\x01\x03\x01a\xc0\x05\0",
@@ -254,7 +254,7 @@ mod tests {
             b"\x10\x12\x12\0\0\0\x04\0\x81f\x02\x05\x01\x81g\x02\x81w\x02\xff",
             b"\x10\x12\x12\0\0\0\x04\0\x81f\x02\x05\x01\x81g\x02\x81w\x02\xff",
         ),
-        // What is packed stays so, however long its texts are.
+        // A packed value stays packed, however long its elements are.
         (
             b"\x10\xc3\x17@P\x07P\0\0\0\x04\0\xbff\xe05\0\t@\x05\x01\x81g\x02\x81w\x02\xff",
             b"\x10\xc3\x17@P\x07P\0\0\0\x04\0\xbff\xe05\0\t@\x05\x01\x81g\x02\x81w\x02\xff",
@@ -296,7 +296,7 @@ mod tests {
             b"\x03\x01\x01a\x01x",
             b"\x04\x02\x01f\x01v\x01f\x01v",
             b"\x10\x0c\x0c\0\0\0\x01\0\x85abcd\x05\xff",
-            // A module's value, and a type that there is none of.
+            // A module value, and an unknown type.
             b"\x07\x01",
             b"\x08\x01",
         ] {

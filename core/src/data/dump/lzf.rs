@@ -1,24 +1,23 @@
-//! LZF: how a server shrinks the strings that it hands to others.
+//! LZF, the string compression of RDB files and DUMP payloads.
 //!
-//! The problem: a payload of DUMP that another server made must be readable here, and one that is
-//! made here should be what the other would have made. The idea: a byte below 32 announces so many
-//! bytes and one more, as they are; any other announces a copy of what stood up to 8 KB before.
+//! Payloads from a real server must be readable here, and ours should match a real server's byte
+//! for byte. The format: a control byte `n` below 32 is followed by `n + 1` literal bytes; any
+//! other starts a back-reference to data up to 8 KB earlier.
 //!
-//! The rule (Redis 7.0, `lzf_d.c: lzf_decompress`; `lzf_c.c: lzf_compress`): the compressor goes
-//! over the text once. It remembers where it last saw three bytes of the same hash, and if they are
-//! the same three bytes, not the very first of the text, it copies as much as is equal, up to 264
-//! bytes. In the midst of a copy it remembers only the last two places. It gives up if the result
-//! would not fit in the room that it is given.
+//! The rule (Redis 7.0, `lzf_d.c: lzf_decompress`; `lzf_c.c: lzf_compress`): the compressor makes
+//! one pass. A hash table holds the last position of each three-byte hash. If the bytes there
+//! match, and are not at position 0, it emits a back-reference of up to 264 bytes. Within a match
+//! only the last two positions are hashed. It fails if the output would exceed the given size.
 //!
-//! How we differ: Redis does not clear the memory of places between two texts, so that it may, very
-//! seldom, find a copy that we do not. Both are the same text.
+//! How we differ: Redis does not clear the hash table between inputs, so it may very rarely find a
+//! match that we do not. Both outputs decompress to the same data.
 
 const HASH_BITS: u32 = 16;
 const LITERALS_MAX: usize = 1 << 5;
 const DISTANCE_MAX: usize = 1 << 13;
 const COPY_MAX: usize = (1 << 8) + (1 << 3);
 
-/// The text in at most `room` bytes, unless that is not possible.
+/// Compresses `text`; `None` if the output would exceed `room` bytes.
 pub(in crate::data) fn compress(text: &[u8], room: usize) -> Option<Vec<u8>> {
     let mut places = vec![0u32; 1 << HASH_BITS];
     let mut packed = Packed { bytes: Vec::with_capacity(room), room, literals: 0 };
@@ -45,15 +44,15 @@ pub(in crate::data) fn compress(text: &[u8], room: usize) -> Option<Vec<u8>> {
     packed.finish(&text[at..])
 }
 
-/// Where the memory keeps three bytes.
+/// Returns the hash table index of the three bytes at `at`.
 fn hash(text: &[u8], at: usize) -> usize {
     let three = u32::from(text[at]) << 16 | u32::from(text[at + 1]) << 8 | u32::from(text[at + 2]);
     let mixed = (three >> (24 - HASH_BITS)).wrapping_sub(three.wrapping_mul(5));
     (mixed & ((1 << HASH_BITS) - 1)) as usize
 }
 
-/// Whether the same three bytes stand at both places, near enough. Place 0 is also what the memory
-/// says of what it never saw.
+/// Whether the three bytes at `before` and `at` match and are close enough for a back-reference.
+/// Position 0 also marks an unused table slot.
 fn is_copy(text: &[u8], before: usize, at: usize) -> bool {
     before > 0
         && before < at
@@ -61,8 +60,8 @@ fn is_copy(text: &[u8], before: usize, at: usize) -> bool {
         && text[before..before + 3] == text[at..at + 3]
 }
 
-/// How many bytes are equal, of those that one copy may have. The limit leaves out the last two
-/// bytes of the text; but where it is more than 16, the first 19 bytes are compared regardless.
+/// Returns the match length, up to the maximum of one back-reference. The limit excludes the last
+/// two bytes of the input, but if it exceeds 16, the first 19 bytes are compared regardless.
 fn equal_len(text: &[u8], before: usize, at: usize) -> usize {
     const UNLIMITED: usize = 16;
     let most = (text.len() - at - 2).min(COPY_MAX);
@@ -75,7 +74,7 @@ fn equal_len(text: &[u8], before: usize, at: usize) -> usize {
     len
 }
 
-/// What is packed so far; the last run of literals is still open.
+/// The compressed output so far; its last literal run is still open.
 struct Packed {
     bytes: Vec<u8>,
     room: usize,
@@ -83,13 +82,13 @@ struct Packed {
 }
 
 impl Packed {
-    /// Leaves a byte for the length of the run that follows.
+    /// Reserves the length byte of a new literal run.
     fn open_run(&mut self) {
         self.bytes.push(0);
         self.literals = 0;
     }
 
-    /// Writes the length of the run, or takes its byte back if the run is empty.
+    /// Writes the length byte of the literal run, or removes it if the run is empty.
     fn close_run(&mut self) {
         if self.literals == 0 {
             self.bytes.pop();
@@ -131,7 +130,7 @@ impl Packed {
         Some(())
     }
 
-    /// The last bytes of the text are literals; they are at most three more than there is room for.
+    /// Appends the remaining input as literals; fails unless there is room for three more bytes.
     fn finish(mut self, rest: &[u8]) -> Option<Vec<u8>> {
         if self.bytes.len() + 3 > self.room {
             return None;
@@ -144,7 +143,7 @@ impl Packed {
     }
 }
 
-/// The text of a packed one that should be `len` bytes long; nothing if it is not.
+/// Decompresses `packed`; `None` unless the result is exactly `len` bytes long.
 pub(in crate::data) fn decompress(packed: &[u8], len: usize) -> Option<Vec<u8>> {
     let text = unpack(packed, len).unwrap_or_default();
     (text.len() == len).then_some(text)

@@ -1,14 +1,14 @@
-//! The payload of DUMP: a value as bytes that another server can read.
+//! The DUMP payload format: a serialized value that another server can restore.
 //!
-//! The rule (Redis 7.0, `rdb.c: rdbSaveObjectType, rdbSaveRawString, rdbEncodeInteger`;
-//! `cluster.c: createDumpPayload, verifyDumpPayload`): a byte for the type, the value as in an RDB
-//! file, two bytes for the version of that format (10), eight for a CRC64 of all before them;
-//! numbers have their low byte first. A string that spells a 32-bit integer is written as one, in
-//! one, two or four bytes. One of more than 20 bytes is compressed if that saves at least four. Any
-//! other stands as it is, after its length. A reader accepts every version that is not newer than
-//! its own, and ignores what stands between the value and the footer.
+//! The rule (Redis 7.0, `rdb.c: rdbSaveObjectType, rdbSaveRawString, rdbEncodeInteger`; `cluster.c:
+//! createDumpPayload, verifyDumpPayload`): a type byte, the value as in an RDB file, two bytes for
+//! the RDB version (10), and eight for a CRC64 of everything before; integers are little-endian. A
+//! string that represents a 32-bit integer is encoded as one, in one, two or four bytes. A string
+//! of more than 20 bytes is compressed if that saves at least four. Any other is stored verbatim
+//! after its length. A reader accepts any version up to its own and ignores bytes between the value
+//! and the footer.
 //!
-//! How each type is written stands in its folder; `load` reads all of them.
+//! Each data type implements its own serialization; `load` decodes all of them.
 
 pub(in crate::data) mod listpack;
 mod load;
@@ -28,12 +28,12 @@ use load::load;
 const RDB_VERSION: u16 = 10;
 pub(in crate::data) const TYPE_STRING: u8 = 0;
 const FOOTER_BYTES: usize = 10;
-/// The longest spelling of a 32-bit integer.
+/// The maximum length of a 32-bit integer in decimal.
 const INTEGER_BYTES_MAX: usize = 11;
 /// Strings up to this length are never compressed.
 const PLAIN_BYTES_MAX: usize = 20;
 
-// The high bits of a length's first byte, and what stands below them.
+// The top two bits of a length's first byte, and the special encodings in its low bits.
 const IN_6_BITS: u8 = 0 << 6;
 const IN_14_BITS: u8 = 1 << 6;
 const IN_32_BITS: u8 = 0x80;
@@ -46,28 +46,28 @@ const AS_LZF: u8 = 3;
 
 pub(in crate::data) static CRC: Crc<u64> = Crc::<u64>::new(&CRC_64_REDIS);
 
-/// Why bytes are no value.
+/// The reason a DUMP payload is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::data) enum Unreadable {
-    /// The footer is not there, of a newer version, or its checksum is not that of the bytes.
+    /// The footer is missing, has a newer version, or has the wrong checksum.
     Footer,
-    /// The bytes before the footer are no value.
+    /// The data before the footer is not a valid value.
     Format,
 }
 
-/// The value as a payload, whose footer names this version.
+/// Serializes `value` as a DUMP payload with RDB version `version`.
 pub(in crate::data) fn encode_in(value: &Value, version: u16) -> Bytes {
     let mut bytes = vec![value.rdb_type()];
     value.save(&mut bytes);
     seal_in(bytes, version)
 }
 
-/// Whether the bytes end as a payload does, whatever it is one of.
+/// Whether `payload` ends in a valid DUMP footer; the body is not validated.
 pub fn is_sealed(payload: &[u8]) -> bool {
     verify_footer(payload, RDB_VERSION).is_some()
 }
 
-/// The bytes with the footer that every payload has.
+/// Appends the DUMP footer (RDB version and CRC64) to `bytes`.
 pub fn seal(bytes: Vec<u8>) -> Bytes {
     seal_in(bytes, RDB_VERSION)
 }
@@ -114,7 +114,7 @@ pub(in crate::data) fn encode_len(len: usize, bytes: &mut Vec<u8>) {
     encode_number(len as u64, bytes);
 }
 
-/// Lengths, and other numbers that are written as one, have their high byte first, unlike all else.
+/// Appends `number` in the RDB length encoding, which is big-endian unlike the rest of the format.
 pub(in crate::data) fn encode_number(number: u64, bytes: &mut Vec<u8>) {
     match number {
         0..64 => bytes.push(IN_6_BITS | number as u8),
@@ -130,8 +130,8 @@ pub(in crate::data) fn encode_number(number: u64, bytes: &mut Vec<u8>) {
     }
 }
 
-/// The value of a payload, for a server that keeps values in these forms and reads payloads of
-/// versions up to this one.
+/// Decodes a DUMP payload of RDB version `version` or older; `sizes` selects the in-memory
+/// encoding.
 pub(in crate::data) fn decode(
     payload: &[u8],
     sizes: &Sizes,
@@ -150,12 +150,12 @@ fn verify_footer(payload: &[u8], version_max: u16) -> Option<()> {
     (version <= version_max && checksum == right).then_some(())
 }
 
-/// Reads a value from the front; that it runs into the footer is not noticed, as in Redis.
+/// A cursor over RDB-encoded bytes. As in Redis, reading on into the footer is not detected.
 pub(in crate::data) struct Reader<'a> {
     rest: &'a [u8],
 }
 
-/// What stands before a string.
+/// The header of an RDB string: a length or a special encoding.
 enum Prefix {
     Len(u64),
     Encoded(u8),
@@ -166,7 +166,7 @@ impl<'a> Reader<'a> {
         Reader { rest: bytes }
     }
 
-    /// What has not been read.
+    /// The unread bytes.
     pub const fn rest(&self) -> &'a [u8] {
         self.rest
     }
@@ -237,7 +237,7 @@ mod tests {
         decode(payload, &Sizes::USUAL, RDB_VERSION)
     }
 
-    /// A payload with a right footer around these bytes.
+    /// Returns `value` followed by a valid footer.
     fn framed(version: u16, value: &[u8]) -> Vec<u8> {
         let mut bytes = value.to_vec();
         bytes.extend(version.to_le_bytes());

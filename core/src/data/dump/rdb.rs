@@ -1,12 +1,10 @@
-//! A snapshot of all keys as a file that the real server reads.
+//! Writes the keyspace as an RDB file that a real server can load.
 //!
-//! The rule (Redis 7.0, `rdb.c: rdbSaveRio, rdbSaveInfoAuxFields, rdbSaveDb,
-//! rdbSaveKeyValuePair`): a word and the version of the format; what there is to say of the server,
-//! as names and values; the libraries of functions; the number of the database, how many keys it
-//! has, and how many of them have a time to live; each key with its time to live, if it has one,
-//! the type of its value, its name and its value; a mark for the end; and a CRC64 of everything
-//! before it. Names and values are strings in the form that DUMP has as well. How we differ: keys
-//! stand in their order, in Redis in that of a hash table.
+//! The rule (Redis 7.0, `rdb.c: rdbSaveRio, rdbSaveInfoAuxFields, rdbSaveDb, rdbSaveKeyValuePair`):
+//! the magic string and RDB version; the AUX fields; the function libraries; the database index,
+//! its number of keys and its number of keys with a TTL; for each key its expiry, if any, type,
+//! name and value; the EOF marker; and a CRC64 of everything before it. Strings are encoded as in
+//! DUMP. How we differ: keys are written in keyspace order, not in the order of Redis's hash table.
 
 use bytes::Bytes;
 
@@ -20,10 +18,10 @@ const EXPIRY_MS: u8 = 252;
 const DATABASE: u8 = 254;
 const END: u8 = 255;
 
-/// What a snapshot says of its server: a name, and what is said.
+/// An AUX field of an RDB file: its name and value.
 pub type Aux = (&'static str, String);
 
-/// The file.
+/// Serializes `keyspace` as an RDB file with the given AUX fields.
 pub fn rdb_file(keyspace: &Keyspace, aux: &[Aux]) -> Bytes {
     let mut bytes = HEAD.to_vec();
     for (name, value) in aux {

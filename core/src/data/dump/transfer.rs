@@ -1,15 +1,14 @@
-//! DUMP and RESTORE: a key leaves one server and comes to another.
+//! DUMP, RESTORE and RESTORE-ASKING.
 //!
-//! The rule (Redis 7.0, `cluster.c: dumpCommand, restoreCommand`): DUMP gives the value alone,
-//! without the time to live. RESTORE reads its options first; then it is checked, in this order,
-//! that no key is in the way (unless REPLACE), that the time to live is a number and not negative,
-//! that the payload's footer is right, and that it holds a value. A time to live of 0 is none; one
-//! that is over already stores nothing, and is OK. What goes to replicas has the moment in it
-//! (ABSTTL), or is a DEL if all that happened is that the old key went.
+//! The rule (Redis 7.0, `cluster.c: dumpCommand, restoreCommand`): DUMP returns the value without
+//! its TTL. RESTORE parses its options first and then checks, in this order, that the key does not
+//! exist (unless REPLACE), that the TTL is a non-negative integer, that the footer is valid, and
+//! that the payload holds a value. A TTL of 0 means none; an expiry in the past stores nothing and
+//! replies OK. It is propagated with an absolute expiry (ABSTTL), or as DEL if it only deleted the
+//! old key.
 //!
-//! RESTORE-ASKING is the same command for a slot that is being imported: who sends it need not say
-//! ASKING. IDLETIME and FREQ say how the key was used elsewhere, as far as this server remembers
-//! the same of its keys.
+//! RESTORE-ASKING is RESTORE with an implicit ASKING, for an importing slot. IDLETIME and FREQ set
+//! the key's LRU or LFU data, whichever this server tracks.
 
 use bytes::Bytes;
 
@@ -72,7 +71,7 @@ fn dump(call: &mut Call) -> Done {
     Ok(payload.map_or(Reply::Null, Reply::Bulk).into())
 }
 
-/// The options of RESTORE that make a difference.
+/// The parsed options of RESTORE.
 #[derive(Clone, Copy, Default)]
 struct Options {
     replace: bool,
@@ -155,7 +154,7 @@ fn restore(call: &mut Call) -> Done {
     Ok(Outcome::changed(Reply::ok(), key, propagated(args, expiry, options)))
 }
 
-/// The call as replicas get it: with the moment of expiry instead of a span.
+/// Rewrites RESTORE for propagation, with an absolute expiry instead of a relative TTL.
 fn propagated(args: &[Bytes], expiry: Option<Expiry>, options: Options) -> Vec<Bytes> {
     let mut call = args.to_vec();
     if let (Some(expiry), false) = (expiry, options.absolute) {

@@ -1,10 +1,10 @@
-//! Small values as servers before 7.0 kept them: the ziplist.
+//! The ziplist encoding, which Redis used for small collections before 7.0.
 //!
 //! The rule (Redis 7.0, `ziplist.c: ziplistValidateIntegrity, zipEntrySafe`): four bytes for the
-//! length of all, four for the place of the last entry, two for the number of entries (65535 if
-//! there are more), the entries, and a byte 255. An entry begins with the length of the one before
-//! it: one byte, or 254 and four bytes. Then comes a byte that says how it is kept, a text or a
-//! number. Numbers have their low byte first, but the length of a text its high byte.
+//! total length, four for the offset of the last entry, two for the number of entries (65535 if
+//! there are more), the entries, and the byte 255. An entry starts with the length of the previous
+//! one: one byte, or 254 and four bytes. An encoding byte follows, for a string or an integer.
+//! Integers are little-endian, but string lengths are big-endian.
 
 use bytes::Bytes;
 
@@ -15,7 +15,7 @@ const END: u8 = 0xff;
 const WIDE: u8 = 0xfe;
 const COUNT_UNKNOWN: usize = u16::MAX as usize;
 
-/// The entries of a ziplist; nothing if the bytes are none.
+/// Decodes a ziplist; `None` if it is malformed.
 pub(super) fn unpack(bytes: &[u8]) -> Option<Vec<Bytes>> {
     let mut reader = Reader::new(bytes);
     let len = u32::from_le_bytes(reader.array()?) as usize;
@@ -34,7 +34,7 @@ pub(super) fn unpack(bytes: &[u8]) -> Option<Vec<Bytes>> {
     (is_whole && last_is_right && is_counted).then_some(entries)
 }
 
-/// The entry at the front; the one before it has so many bytes.
+/// Reads one entry and checks that its `prevlen` equals `before`.
 fn entry(reader: &mut Reader<'_>, before: usize) -> Option<Bytes> {
     let told = match reader.byte()? {
         WIDE => u32::from_le_bytes(reader.array()?) as usize,
@@ -78,7 +78,7 @@ mod tests {
     use super::*;
     use crate::words::Dice;
 
-    /// A ziplist of entries that are given without the length of the one before.
+    /// Builds a ziplist from encoded entries, adding the `prevlen` of each.
     fn ziplist(entries: &[&[u8]]) -> Vec<u8> {
         let (mut body, mut before) = (Vec::new(), 0);
         for entry in entries {

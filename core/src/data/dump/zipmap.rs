@@ -1,9 +1,9 @@
-//! Small hashes as servers before 2.6 kept them: the zipmap.
+//! The zipmap encoding, which Redis used for small hashes before 2.6.
 //!
-//! The rule (Redis 7.0, `zipmap.c: zipmapValidateIntegrity`): a byte for the number of fields (254
-//! or more if nobody counted them), the fields with their values, and a byte 255. Each text stands
-//! behind its length, which is one byte, or 254 and four bytes, the low one first. Between the
-//! length of a value and the value is a byte that says how many unused bytes follow it.
+//! The rule (Redis 7.0, `zipmap.c: zipmapValidateIntegrity`): one byte for the number of fields
+//! (254 or more if unknown), the fields with their values, and the byte 255. Each string follows
+//! its length, which is one byte, or 254 and four little-endian bytes. Between a value's length and
+//! the value, one byte gives the number of unused bytes after the value.
 
 use bytes::Bytes;
 
@@ -12,7 +12,7 @@ use super::Reader;
 const END: u8 = 0xff;
 const WIDE: u8 = 0xfe;
 
-/// Fields and values one after the other; nothing if the bytes are no zipmap, or an empty one.
+/// Decodes a zipmap into alternating fields and values; `None` if it is malformed or empty.
 pub(super) fn unpack(bytes: &[u8]) -> Option<Vec<Bytes>> {
     let mut reader = Reader::new(bytes);
     let count = reader.byte()?;

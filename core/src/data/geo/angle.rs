@@ -1,22 +1,22 @@
-//! Sines that are the same on every machine.
+//! Trigonometry with identical results on every platform.
 //!
-//! The problem: the sines of the standard library are those of the machine, and a browser may
-//! answer with another last digit than a server. The idea: only sums, products, quotients and
-//! square roots, which are exact everywhere (IEEE 754); a number of twice as many digits is the sum
-//! of two doubles, and all is rounded once, at the end.
+//! The standard library's trigonometric functions depend on the platform, so a browser and a server
+//! may differ in the last digit. These use only addition, multiplication, division and square
+//! roots, which IEEE 754 rounds exactly. They compute in double-double arithmetic and round once,
+//! at the end.
 //!
-//! So the result is the double next to the true one. The C library that a real server runs with
-//! gives the same in all but about one of a thousand cases, where it is off by the last binary
-//! digit; in which ones depends on its version and on the processor.
+//! The result is the double nearest to the true value. The C library of a real server agrees in all
+//! but about one case in a thousand, where it is off by one ulp; which cases depends on its version
+//! and on the CPU.
 
 use std::f64::consts::FRAC_PI_2;
 use std::ops::{Add, Mul, Neg};
 
-/// A number with the digits of two doubles.
+/// A double-double: the unevaluated sum of two doubles, for twice the precision.
 #[derive(Clone, Copy, Debug)]
 struct Fine {
     high: f64,
-    /// What is missing to the true value: at most half of the last digit of `high`.
+    /// The error term: at most half an ulp of `high`.
     low: f64,
 }
 
@@ -25,14 +25,14 @@ impl Fine {
         Fine { high: number, low: 0.0 }
     }
 
-    /// The sum of two doubles, and what its rounding took away.
+    /// Returns the sum of two doubles with its rounding error (TwoSum).
     const fn sum(one: f64, other: f64) -> Fine {
         let high = one + other;
         let added = high - one;
         Fine { high, low: (one - (high - added)) + (other - added) }
     }
 
-    /// The product of two doubles, and what its rounding took away: each is cut in two halves,
+    /// Returns the product of two doubles with its rounding error, by splitting each into halves
     /// whose products are exact.
     const fn product(one: f64, other: f64) -> Fine {
         const UPPER_HALF: u64 = !0 << 27;
@@ -50,7 +50,7 @@ impl Fine {
         Fine::sum(self.high, self.low + little)
     }
 
-    /// One divided by a number.
+    /// Returns `1 / number`.
     const fn inverse(number: f64) -> Fine {
         let high = 1.0 / number;
         let back = Fine::product(high, number);
@@ -89,11 +89,11 @@ impl Neg for Fine {
     }
 }
 
-/// A quarter of a turn.
+/// π/2 as a double-double.
 const QUARTER: Fine = Fine { high: FRAC_PI_2, low: 6.123_233_995_736_766e-17 };
 
 const TERMS: usize = 13;
-/// The later terms are so small that a double has digits enough for them.
+/// The number of leading terms summed in double-double; plain doubles suffice for the rest.
 const FINE_TERMS: usize = 5;
 
 type Series = [Fine; TERMS];
@@ -101,7 +101,7 @@ type Series = [Fine; TERMS];
 const SINE: Series = series(1);
 const COSINE: Series = series(0);
 
-/// One over the factorials of every other number from `first` on, added and taken away in turn.
+/// Returns the Taylor coefficients `1/first!`, `-1/(first+2)!`, `1/(first+4)!` and so on.
 const fn series(first: usize) -> Series {
     let mut terms = [Fine::of(1.0); TERMS];
     let (mut factorial, mut at) = (1.0, 1);
@@ -120,7 +120,7 @@ fn add_up(series: &Series, square: Fine) -> Fine {
     fine.iter().rev().fold(Fine::of(rest), |sum, term| sum * square + *term)
 }
 
-/// The sine of an angle, which is at most some turns, after so many quarters of a turn more.
+/// Returns `sin(angle + quarters_more * π/2)`, for an angle of at most a few turns.
 fn fine_sine(angle: f64, quarters_more: i64) -> Fine {
     let quarters = (angle / QUARTER.high).round();
     let rest = Fine::sum(angle, -quarters * QUARTER.high).plus_little(-quarters * QUARTER.low);
@@ -133,20 +133,20 @@ fn fine_sine(angle: f64, quarters_more: i64) -> Fine {
     }
 }
 
-/// The sine of an angle in radians, which is at most some turns.
+/// Returns the sine of an angle in radians, of at most a few turns.
 pub(super) fn sine(angle: f64) -> f64 {
     fine_sine(angle, 0).high
 }
 
-/// The cosine of such an angle.
+/// Returns the cosine of an angle in radians, of at most a few turns.
 pub(super) fn cosine(angle: f64) -> f64 {
     fine_sine(angle, 1).high
 }
 
-/// The angle, up to a quarter of a turn, with this sine, which is not below zero.
+/// Returns the arcsine of a non-negative value, in `0..=π/2`.
 ///
-/// A first guess is right to four digits (Abramowitz and Stegun, 4.4.45). The sine of what is
-/// missing follows from the sines and cosines of both angles, and such a small angle from its sine.
+/// The initial guess is accurate to four digits (Abramowitz and Stegun, 4.4.45). The sine of its
+/// error follows from the angle difference identity, and a short series inverts that small sine.
 pub(super) fn arc_of_sine(sine: f64) -> f64 {
     const SMALL: f64 = 0.05;
     if sine >= 1.0 {
@@ -172,7 +172,7 @@ mod tests {
 
     use super::*;
 
-    /// The doubles next to the true values.
+    /// The expected values are the doubles nearest to the true ones.
     #[test]
     fn sines_are_right_to_the_last_digit() {
         for (angle, expected_sine, expected_cosine) in [

@@ -1,18 +1,16 @@
-//! What lies within a circle or a box, and where to look for it.
+//! Geo search areas: circles and boxes, and the geohash cells that cover them.
 //!
-//! The rule (Redis 7.0, `geohash_helper.c`): the earth is a ball, and a distance goes along its
-//! surface (the haversine formula). A box is as high and as wide as it says at each of its
-//! latitudes.
+//! The rule (Redis 7.0, `geohash_helper.c`): the earth is a sphere, and distances are great-circle
+//! distances (the haversine formula). A box has its given width at each of its latitudes.
 //!
-//! A search looks at the cell of its centre and at the eight around it, in an order of its own;
-//! places are found in that order, and in each cell by their scores. How large the cells are
-//! follows from how far the search reaches (`geohashEstimateStepsByRadius,
-//! geohashCalculateAreasByShapeWGS84`):
-//! 1. On the equator, a cell is more than twice as wide as that, and at most four times.
-//! 2. Beyond 66 degrees, and again beyond 80, where the columns are narrow, it is twice as large.
-//! 3. It is twice as large again if the nine cells do not cover the area.
+//! A search scans the cell of its centre and the eight neighbours in a fixed order; members are
+//! found in that order, and by score within a cell. The cell size follows from the search radius
+//! (`geohashEstimateStepsByRadius, geohashCalculateAreasByShapeWGS84`):
+//! 1. At the equator, a cell is more than twice and at most four times as wide as the radius.
+//! 2. The size doubles beyond 66 degrees of latitude, and again beyond 80, where cells are narrow.
+//! 3. It doubles once more if the nine cells do not cover the area.
 //!
-//! Rows and columns that the area does not reach are left out.
+//! Neighbours that the area does not reach are skipped.
 
 use std::f64::consts::PI;
 
@@ -28,7 +26,7 @@ fn radians(degrees: f64) -> f64 {
 }
 
 impl Point {
-    /// How many metres another point is away.
+    /// Returns the great-circle distance to `other`, in metres.
     pub(super) fn distance_m(self, other: Point) -> f64 {
         let across = sine((radians(other.longitude) - radians(self.longitude)) / 2.0);
         if across == 0.0 {
@@ -40,34 +38,34 @@ impl Point {
         2.0 * EARTH_RADIUS_M * arc_of_sine(square.sqrt())
     }
 
-    /// How many metres it is from one latitude to the other.
+    /// Returns the north-south distance to `other`, in metres.
     fn height_m(self, other: Point) -> f64 {
         EARTH_RADIUS_M * (radians(other.latitude) - radians(self.latitude)).abs()
     }
 }
 
-/// A form around a centre, in the unit of the call.
+/// The shape of a search area, in the command's distance unit.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Shape {
     Circle { radius: f64 },
     Box { width: f64, height: f64 },
 }
 
-/// Where a search looks for places.
+/// The area of a geo search.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Area {
     pub centre: Point,
     pub shape: Shape,
-    /// How many metres the unit has.
+    /// Metres per unit of `shape`.
     pub unit_m: f64,
 }
 
-/// The cells of a search, as columns to the east and rows to the north of the centre's.
+/// The cells of a search in scan order, as (east, north) offsets from the centre's cell.
 const CELLS: [(i32, i32); 9] =
     [(0, 0), (0, 1), (0, -1), (1, 0), (-1, 0), (1, 1), (-1, 1), (1, -1), (-1, -1)];
 
 impl Area {
-    /// How many metres a point is away from the centre, if it lies within the area.
+    /// Returns the distance of `point` from the centre in metres; `None` if it is outside the area.
     pub fn distance_m(&self, point: Point) -> Option<f64> {
         let is_within = match self.shape {
             Shape::Circle { radius } => {
@@ -83,7 +81,7 @@ impl Area {
         is_within.then(|| self.centre.distance_m(point))
     }
 
-    /// The cells in which to look, in order.
+    /// Returns the geohash cells to scan, in order.
     pub fn cells(&self) -> Vec<Cell> {
         let steps = self.steps();
         let bounds = (steps > 1).then(|| self.bounds());
@@ -98,12 +96,12 @@ impl Area {
         let wanted = CELLS.into_iter().filter(is_reached);
         let mut cells: Vec<Cell> =
             wanted.map(|(east, north)| centre.neighbour(east, north)).collect();
-        // In a world of two columns, the one to the west is also the one to the east.
+        // With only two columns, the western neighbour is also the eastern one.
         cells.dedup();
         cells
     }
 
-    /// How often the world is to be halved.
+    /// Estimates the geohash precision, in bits per coordinate (`geohashEstimateStepsByRadius`).
     fn steps(&self) -> u32 {
         const HALF_EQUATOR_M: f64 = 20_037_726.37;
         let reach = match self.shape {
@@ -126,8 +124,8 @@ impl Area {
         (doublings - larger).clamp(1, STEPS_MAX as i32) as u32
     }
 
-    /// How far the area reaches on each side; only for one that reaches at most over an eighth of
-    /// the world. Its columns are counted at the edge that is nearer to a pole.
+    /// Returns the bounding box; valid only for an area that reaches at most an eighth of the way
+    /// around the earth. The width is measured at the edge nearer to a pole.
     fn bounds(&self) -> Bounds {
         let (width, height) = match self.shape {
             Shape::Circle { radius } => (radius, radius),
@@ -147,7 +145,7 @@ impl Area {
     }
 }
 
-/// Whether a cell and those around it cover an area with these bounds.
+/// Whether `cell` and its neighbours cover the bounding box `area`.
 fn covers(cell: Cell, area: Bounds) -> bool {
     cell.neighbour(0, 1).bounds().north >= area.north
         && cell.neighbour(0, -1).bounds().south <= area.south
@@ -155,7 +153,7 @@ fn covers(cell: Cell, area: Bounds) -> bool {
         && cell.neighbour(-1, 0).bounds().west <= area.west
 }
 
-/// Whether an area reaches out of a cell on the side, or the sides, of a neighbour.
+/// Whether `area` extends beyond `cell` towards the neighbour at offset (`east`, `north`).
 fn reaches(area: Bounds, cell: Bounds, east: i32, north: i32) -> bool {
     (north >= 0 || area.south <= cell.south)
         && (north <= 0 || area.north >= cell.north)

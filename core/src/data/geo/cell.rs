@@ -1,22 +1,21 @@
-//! The grid over the earth: where a place is, as one number.
+//! Geohashes: a position on the earth as one integer.
 //!
-//! The problem: a sorted set has one order, and places have two coordinates; those that are near
-//! each other should be near each other in the set. The idea: halve the world from west to east,
-//! then from south to north, again and again, and write down each time in which half the place is.
-//! Places whose numbers begin alike are in the same cell.
+//! A sorted set has one order but a position has two coordinates, and nearby positions should be
+//! close in the set. A geohash bisects the longitude and the latitude range alternately and records
+//! the half that holds the position. Positions with a common prefix are in the same cell.
 //!
-//! The rule (Redis 7.0, `geohash.c`): with 26 halvings of each kind a number has 52 bits, of which
-//! a double loses none. It stands for the middle of its cell. The grid ends at 85.05112878 degrees
-//! north and south. Who stands exactly on the eastern or northern edge gets a cell beyond the grid.
+//! The rule (Redis 7.0, `geohash.c`): 26 steps per coordinate give 52 bits, which a double holds
+//! exactly. A hash decodes to the centre of its cell. The grid ends at 85.05112878 degrees north
+//! and south. A position exactly on the eastern or northern edge gets a cell outside the grid.
 
 use std::ops::Range;
 
 use super::Point;
 
-/// How often the world is halved at most, each way.
+/// The maximum geohash precision, in bits per coordinate.
 pub(super) const STEPS_MAX: u32 = 26;
 
-/// The span of a coordinate, in degrees.
+/// The range of a coordinate, in degrees.
 #[derive(Clone, Copy, Debug)]
 struct Span {
     least: f64,
@@ -25,7 +24,7 @@ struct Span {
 
 const LONGITUDES: Span = Span { least: -180.0, most: 180.0 };
 const LATITUDES: Span = Span { least: -85.05112878, most: 85.05112878 };
-/// As everyone else has them, who writes such numbers with letters.
+/// The latitude range of standard geohash strings, as GEOHASH returns them.
 const ALL_LATITUDES: Span = Span { least: -90.0, most: 90.0 };
 
 impl Span {
@@ -33,13 +32,13 @@ impl Span {
         (self.least..=self.most).contains(&degrees)
     }
 
-    /// The place in a row of 2^steps cells.
+    /// Returns the index of the cell that holds `degrees`, out of `2^steps` cells.
     fn place(self, degrees: f64, steps: u32) -> u32 {
         let share = (degrees - self.least) / (self.most - self.least);
         (share * (1_u64 << steps) as f64) as u32
     }
 
-    /// Where the cell at a place begins.
+    /// Returns the lower edge of the cell at an index, in degrees.
     fn edge(self, place: u32, steps: u32) -> f64 {
         let share = f64::from(place) / (1_u64 << steps) as f64;
         self.least + share * (self.most - self.least)
@@ -52,7 +51,7 @@ impl Span {
     }
 }
 
-/// A part of the earth between two longitudes and two latitudes.
+/// A bounding box, in degrees.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Bounds {
     pub west: f64,
@@ -61,7 +60,7 @@ pub(super) struct Bounds {
     pub north: f64,
 }
 
-/// A cell of the grid that so many halvings give.
+/// A geohash cell at a precision of `steps` bits per coordinate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Cell {
     column: u32,
@@ -70,18 +69,18 @@ pub(super) struct Cell {
 }
 
 impl Cell {
-    /// The cell around a point.
+    /// Returns the cell that contains `point`.
     pub fn around(point: Point, steps: u32) -> Cell {
         let column = LONGITUDES.place(point.longitude, steps);
         Cell { column, row: LATITUDES.place(point.latitude, steps), steps }
     }
 
-    /// How often the world was halved, each way.
+    /// The precision, in bits per coordinate.
     pub fn steps(self) -> u32 {
         self.steps
     }
 
-    /// The cell that is so many columns and rows away; behind the last one comes the first.
+    /// Returns the cell `east` columns and `north` rows away, wrapping around the grid.
     pub fn neighbour(self, east: i32, north: i32) -> Cell {
         let moved = |place: u32, by: i32| match by {
             0 => place,
@@ -100,12 +99,12 @@ impl Cell {
         }
     }
 
-    /// In which half it is, for each halving.
+    /// The cell's geohash: the interleaved bits of its column and row.
     fn bits(self) -> u64 {
         spread(self.column) << 1 | spread(self.row)
     }
 
-    /// The scores of all places in the cell.
+    /// The range of sorted set scores that fall in the cell.
     pub fn scores(self) -> Range<f64> {
         let aligned = |bits: u64| (bits << (2 * (STEPS_MAX - self.steps))) as f64;
         aligned(self.bits())..aligned(self.bits() + 1)
@@ -117,20 +116,20 @@ impl Point {
         LONGITUDES.contains(self.longitude) && LATITUDES.contains(self.latitude)
     }
 
-    /// The number of the place, which is its score.
+    /// The 52-bit geohash of the point, which is its sorted set score.
     pub(super) fn hash(self) -> u64 {
         Cell::around(self, STEPS_MAX).bits()
     }
 
-    /// The point that a score stands for.
+    /// Decodes a sorted set score into a point.
     pub(super) fn of_score(score: f64) -> Point {
         let bits = bits_of_score(score);
         let longitude = LONGITUDES.middle(gather(bits >> 1));
         Point { longitude, latitude: LATITUDES.middle(gather(bits)) }
     }
 
-    /// The place as letters and digits, as other programs write it (`geo.c: geohashCommand`): each
-    /// stands for five bits. Two bits are left for the last one, and it is always a zero.
+    /// Returns the standard base32 geohash string (`geo.c: geohashCommand`), five bits per
+    /// character. Only two bits remain for the eleventh, which is always `0`.
     pub(super) fn letters(self) -> String {
         const ALPHABET: &[u8; 32] = b"0123456789bcdefghjkmnpqrstuvwxyz";
         let row = ALL_LATITUDES.place(self.latitude, STEPS_MAX);
@@ -140,8 +139,8 @@ impl Point {
     }
 }
 
-/// The score as a whole number. A sorted set may hold scores that are no place: what is below zero
-/// counts down from 2^64, and what is too great is zero, as on a processor of the x86 family.
+/// Converts a score to geohash bits. A sorted set may hold scores that are not geohashes: a
+/// negative one wraps around from 2^64 and one that is too large becomes zero, as on x86.
 fn bits_of_score(score: f64) -> u64 {
     const TOO_GREAT: f64 = 18_446_744_073_709_551_616.0;
     match score {
@@ -151,7 +150,7 @@ fn bits_of_score(score: f64) -> u64 {
     }
 }
 
-/// Where the bits of a number are when its parts are drawn apart, from two halves to single bits.
+/// The masks for each round of bit interleaving, from 32-bit halves down to single bits.
 const APART: [u64; 6] = [
     0x0000_0000_ffff_ffff,
     0x0000_ffff_0000_ffff,
@@ -161,13 +160,13 @@ const APART: [u64; 6] = [
     0x5555_5555_5555_5555,
 ];
 
-/// Puts a zero before each bit.
+/// Interleaves the bits of `number` with zeros, moving bit `i` to bit `2i`.
 fn spread(number: u32) -> u64 {
     let draw_apart = |bits: u64, at: usize| (bits | bits << (32 >> at)) & APART[at];
     (1..APART.len()).fold(number.into(), draw_apart)
 }
 
-/// Takes every other bit out, from the lowest on.
+/// Extracts the even-numbered bits; the inverse of `spread`.
 fn gather(bits: u64) -> u32 {
     let push_together = |bits: u64, at: usize| (bits | bits >> (32 >> at)) & APART[at - 1];
     (1..APART.len()).rev().fold(bits & APART[5], push_together) as u32

@@ -1,9 +1,9 @@
-//! Places on the earth, kept in sorted sets.
+//! Geospatial indexes, stored as sorted sets.
 //!
-//! The rule (Redis 7.0, `geo.c`): a place is a member of a sorted set, and its score says where it
-//! is: the number of its cell in a grid over the earth (`cell`). So all commands for sorted sets
-//! work on places too, and a command for places takes any score for a cell. Coordinates are
-//! degrees, the longitude first; near the poles there is no grid, and no place.
+//! The rule (Redis 7.0, `geo.c`): a location is a member of a sorted set whose score is its
+//! geohash. So all sorted set commands work on a geo index, and geo commands treat any score as a
+//! geohash. Coordinates are in degrees, longitude first; the areas near the poles cannot be
+//! indexed.
 
 mod angle;
 mod area;
@@ -15,10 +15,10 @@ pub(in crate::data) mod search;
 
 use crate::data::{Dialect, Group, KeySpec, Reply, Spec};
 
-/// What most rows of this folder have in common.
+/// The defaults for the specs of geo commands.
 const GEO: Spec = Spec { keys: KeySpec::ONE, since: "3.2.0", group: Group::Geo, ..Spec::BLANK };
 
-/// Where something is, in degrees.
+/// A longitude and latitude, in degrees.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 struct Point {
     longitude: f64,
@@ -26,7 +26,7 @@ struct Point {
 }
 
 impl Point {
-    /// Reads two arguments.
+    /// Parses longitude and latitude arguments; fails if they are outside the indexable range.
     fn read(longitude: &[u8], latitude: &[u8]) -> Result<Point, Reply> {
         let degrees = |text| number(text, "value is not a valid float");
         let point = Point { longitude: degrees(longitude)?, latitude: degrees(latitude)? };
@@ -45,23 +45,23 @@ impl Point {
     }
 }
 
-/// A coordinate with up to 17 digits after the point (`util.c: ld2string`).
+/// Formats a coordinate with up to 17 decimals (`util.c: ld2string`).
 fn coordinate(degrees: f64) -> Reply {
     let digits = format!("{degrees:.17}");
     let digits = digits.trim_end_matches('0').trim_end_matches('.');
     Reply::Decimal(if digits == "-0" { "0" } else { digits }.to_owned())
 }
 
-/// A distance with four digits after the point (`util.c: fixedpoint_d2string`).
+/// Formats a distance with four decimals (`util.c: fixedpoint_d2string`).
 fn distance(length: f64) -> Reply {
     let parts = (length * 10_000.0).round_ties_even() as u64;
     Reply::bulk(format!("{}.{:04}", parts / 10_000, parts % 10_000))
 }
 
-/// Reads a number, or gives an error with this text.
+/// Parses a double; on failure the error reply has the message `error`.
 ///
-/// The rule (`util.c: string2d`): it is spelled as C's `strtod` reads it, and may be infinite; what
-/// is too great or too small for a double is none. How we differ: no hexadecimal digits.
+/// The rule (`util.c: string2d`): the syntax is that of C's `strtod`, including infinity; overflow
+/// and underflow are rejected. How we differ: hexadecimal is not accepted.
 fn number(text: &[u8], error: &str) -> Result<f64, Reply> {
     let parsed = std::str::from_utf8(text).ok().and_then(|text| text.parse::<f64>().ok());
     let is_letter = |byte: &u8| matches!(byte, b'i' | b'I');
@@ -76,7 +76,7 @@ fn number(text: &[u8], error: &str) -> Result<f64, Reply> {
     parsed.filter(is_exact).ok_or_else(|| Reply::error(format!("ERR {error}")))
 }
 
-/// How many metres a unit has (`geo.c: extractUnitOrReply`).
+/// Returns the number of metres in the named unit (`geo.c: extractUnitOrReply`).
 fn metres_in(unit: &[u8]) -> Result<f64, Reply> {
     match unit.to_ascii_uppercase().as_slice() {
         b"M" => Ok(1.0),

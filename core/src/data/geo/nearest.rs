@@ -1,13 +1,13 @@
-//! The first of many, sorted: of a million places the ten nearest.
+//! Partial sorting, for geo searches with COUNT.
 //!
-//! The rule (Redis 7.0, `geo.c: georadiusGeneric`, `pqsort.c`): what goes out whole is sorted so
-//! that equals stay in their order. What is cut off is sorted only as far as it is wanted, by the
-//! quicksort of Bentley and McIlroy ("Engineering a Sort Function", 1993), which leaves equals in
-//! an order that looks like none. It shows in the answer, so we go the same way.
+//! The rule (Redis 7.0, `geo.c: georadiusGeneric`, `pqsort.c`): a result that is returned in full
+//! is sorted stably. A truncated one is sorted only as far as needed, with the quicksort of Bentley
+//! and McIlroy ("Engineering a Sort Function", 1993), which is unstable. The order of ties shows in
+//! the reply, so we use the same algorithm.
 
 use std::cmp::Ordering;
 
-/// Sorts so that the first `wanted` items, at least one, are those that come first.
+/// Sorts `items` far enough that the first `wanted`, at least one, are in their final order.
 pub(super) fn sort_first<T>(items: &mut [T], wanted: usize, compare: impl Fn(&T, &T) -> Ordering) {
     if wanted >= items.len() {
         items.sort_by(compare);
@@ -24,7 +24,7 @@ fn sort_part<T>(mut items: &mut [T], mut wanted: usize, compare: &impl Fn(&T, &T
         let behind = items.len() - greater;
         let (before, after) = std::mem::take(&mut items).split_at_mut(behind);
         let (before, wanted_after) = (&mut before[..less], wanted.saturating_sub(behind));
-        // The shorter part first: the call within the call goes no deeper than need be.
+        // Recurse into the shorter partition to bound the stack depth.
         if wanted_after == 0 {
             items = before;
         } else if before.len() < after.len() {
@@ -44,7 +44,8 @@ fn sort_part<T>(mut items: &mut [T], mut wanted: usize, compare: &impl Fn(&T, &T
     }
 }
 
-/// The place of an item that is likely to have as many before it as behind it.
+/// Returns the index of the pivot: the middle item, a median of three or a ninther, depending on
+/// the length.
 fn middle_place<T>(items: &[T], compare: &impl Fn(&T, &T) -> Ordering) -> usize {
     const MANY: usize = 40;
     let of_three = |one: usize, two: usize, three: usize| {
@@ -78,11 +79,11 @@ fn middle_place<T>(items: &[T], compare: &impl Fn(&T, &T) -> Ordering) -> usize 
     }
 }
 
-/// Puts what is less than the first item before it and what is greater behind it; how many there
-/// are of each. Equals are gathered at both ends first, and then brought to the middle.
+/// Partitions `items` three ways around the first one; returns the numbers of smaller and greater
+/// items. Equal items are collected at both ends, then swapped to the middle.
 fn part<T>(items: &mut [T], compare: &impl Fn(&T, &T) -> Ordering) -> (usize, usize) {
     let len = items.len();
-    // Equals stand before `first` and behind `last`; what lies between `low` and `high` is unknown.
+    // Equal items are before `first` and after `last`; `low..=high` is not yet examined.
     let (mut first, mut low, mut high, mut last) = (1, 1, len - 1, len - 1);
     loop {
         while low <= high {
@@ -120,7 +121,7 @@ fn part<T>(items: &mut [T], compare: &impl Fn(&T, &T) -> Ordering) -> (usize, us
     (less, greater)
 }
 
-/// Swaps so many items at the beginning with as many at the end.
+/// Swaps the first `count` items with the last `count`.
 fn swap_ends<T>(items: &mut [T], count: usize) {
     let end = items.len() - count;
     (0..count).for_each(|at| items.swap(at, end + at));

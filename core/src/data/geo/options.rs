@@ -1,9 +1,9 @@
-//! What a search is told: from where, how far, and what to do with what it finds.
+//! Option parsing for GEOSEARCH and GEORADIUS.
 //!
-//! The rule (Redis 7.0, `geo.c: georadiusGeneric`): words come in any order, and of two of a kind
-//! the last one counts; but there is one kind of centre only, and one kind of area. Each word is
-//! checked as it is read, and what does not go together after that. Without a sorted set there is
-//! no member to start from, and that is no mistake.
+//! The rule (Redis 7.0, `geo.c: georadiusGeneric`): options come in any order, and the last of a
+//! kind wins; but only one kind of centre and one kind of shape may be given. Each option is
+//! validated as it is parsed, and conflicts are checked afterwards. If the key is missing, an
+//! unknown FROMMEMBER is not an error.
 
 use bytes::Bytes;
 
@@ -13,16 +13,16 @@ use crate::data::Reply;
 use crate::data::number::integer_argument;
 use crate::data::zset::Zset;
 
-/// Which words a command knows.
+/// The syntax of a geo search command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Grammar {
-    /// Where and how far stands at its places, and the result may be stored.
+    /// GEORADIUS and GEORADIUSBYMEMBER: positional centre and radius, with STORE and STOREDIST.
     Fixed,
-    /// The same, and it may not be stored.
+    /// The `_RO` variants: positional centre and radius, without STORE.
     FixedToRead,
-    /// Where and how far is said in words.
+    /// GEOSEARCH: the centre and shape are given as options.
     Worded,
-    /// The same, and the result is stored.
+    /// GEOSEARCHSTORE: the options of GEOSEARCH, and the result is stored.
     WordedToStore,
 }
 
@@ -32,29 +32,29 @@ impl Grammar {
     }
 }
 
-/// Where a search starts.
+/// The centre of a search.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Centre {
-    /// Nowhere if there is no sorted set.
+    /// FROMMEMBER: the member's position; `None` if the key does not exist.
     Member(Option<Point>),
     Coordinates(Point),
 }
 
-/// Which places come first.
+/// The sort order by distance: ASC or DESC.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Order {
     Nearest,
     Farthest,
 }
 
-/// What is stored as the score of a place.
+/// The score stored for each result: its geohash, or its distance (STOREDIST).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kept {
     Score,
     Distance,
 }
 
-/// What is told of a place besides its name.
+/// The WITHDIST, WITHHASH and WITHCOORD options.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Told {
     pub distance: bool,
@@ -62,19 +62,19 @@ pub(super) struct Told {
     pub coordinates: bool,
 }
 
-/// How many places are wanted.
+/// The COUNT option.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Count {
     All,
-    /// So many of all that there are.
+    /// `COUNT n`: the first `n` of all matches, after sorting.
     First(usize),
-    /// So many, whichever are found first.
+    /// `COUNT n ANY`: the first `n` matches found.
     Any(usize),
 }
 
-/// A search that is told all it needs.
+/// A fully parsed and validated geo search.
 pub(super) struct Search {
-    /// Nothing if there is no sorted set.
+    /// The search area; `None` if the centre is a member of a missing key.
     pub area: Option<Area>,
     pub order: Option<Order>,
     pub count: Count,
@@ -82,7 +82,7 @@ pub(super) struct Search {
     pub target: Option<(Bytes, Kept)>,
 }
 
-/// What was read so far.
+/// The options parsed so far.
 pub(super) struct Options<'a> {
     grammar: Grammar,
     source: Option<&'a Zset>,
@@ -112,18 +112,18 @@ impl<'a> Options<'a> {
         }
     }
 
-    /// Whether there is a sorted set to search.
+    /// Whether the source key exists.
     pub fn has_source(&self) -> bool {
         self.source.is_some()
     }
 
-    /// Starts at coordinates.
+    /// Parses the centre from coordinates.
     pub fn start_at(&mut self, longitude: &[u8], latitude: &[u8]) -> Result<(), Reply> {
         self.centre = Some(Centre::Coordinates(Point::read(longitude, latitude)?));
         Ok(())
     }
 
-    /// Starts where a member is.
+    /// Sets the centre to the position of `member`; fails if the key exists without it.
     pub fn start_at_member(&mut self, member: &[u8]) -> Result<(), Reply> {
         let no_place = || Reply::error("ERR could not decode requested zset member");
         let place = |source: &Zset| source.score(member).map(Point::of_score).ok_or_else(no_place);
@@ -131,7 +131,7 @@ impl<'a> Options<'a> {
         Ok(())
     }
 
-    /// Looks within a circle.
+    /// Parses a circular shape.
     pub fn within_radius(&mut self, radius: &[u8], unit: &[u8]) -> Result<(), Reply> {
         let radius = number(radius, "need numeric radius")?;
         if radius < 0.0 {
@@ -151,12 +151,12 @@ impl<'a> Options<'a> {
         Ok(())
     }
 
-    /// Stores the result there.
+    /// Sets the destination key.
     pub fn store(&mut self, target: &Bytes) {
         self.target = Some(target.clone());
     }
 
-    /// Reads words up to the last one.
+    /// Parses all remaining options.
     pub fn read(&mut self, mut words: &[Bytes]) -> Result<(), Reply> {
         while let [word, rest @ ..] = words {
             let word = word.to_ascii_uppercase();
@@ -169,7 +169,7 @@ impl<'a> Options<'a> {
         Ok(())
     }
 
-    /// A word that stands alone.
+    /// Parses an option without arguments; `None` if `word` is not one.
     fn take_flag(&mut self, word: &[u8]) -> Option<()> {
         match word {
             b"WITHDIST" => self.told.distance = true,
@@ -184,7 +184,7 @@ impl<'a> Options<'a> {
         Some(())
     }
 
-    /// A word that says what the next ones are; how many of them it took.
+    /// Parses an option with arguments; returns how many it consumed.
     fn take_values(&mut self, word: &[u8], rest: &[Bytes]) -> Result<usize, Reply> {
         match (word, rest) {
             (b"COUNT", [count, ..]) => self.count = Some(read_count(count)?),
@@ -200,7 +200,7 @@ impl<'a> Options<'a> {
         Ok(1)
     }
 
-    /// Where to look, or how far.
+    /// Parses a centre or shape option; returns how many arguments it consumed.
     fn take_area(&mut self, word: &[u8], rest: &[Bytes]) -> Result<usize, Reply> {
         let (centre, shape) = (self.centre, self.shape.map(|(shape, _)| shape));
         match (word, rest) {
@@ -224,7 +224,8 @@ impl<'a> Options<'a> {
         }
     }
 
-    /// Checks what does not go together, or is missing; `command` is the name as it was typed.
+    /// Checks for conflicting or missing options. `command` is the name as typed, for error
+    /// messages.
     pub fn finish(self, command: &[u8]) -> Result<Search, Reply> {
         let name = String::from_utf8_lossy(command);
         let is_worded = self.grammar.is_worded();
@@ -252,7 +253,7 @@ impl<'a> Options<'a> {
             (Some(count), true) => Count::Any(count),
             (Some(count), false) => Count::First(count),
         };
-        // The first ones of all are the nearest, unless somebody says otherwise.
+        // COUNT without ANY implies ASC.
         let usual = matches!(count, Count::First(_)).then_some(Order::Nearest);
         let centre = self.centre.and_then(|centre| match centre {
             Centre::Member(place) => place,

@@ -1,8 +1,8 @@
-//! GEOADD, GEODIST, GEOHASH and GEOPOS: places that are named.
+//! GEOADD, GEODIST, GEOHASH and GEOPOS.
 //!
 //! The rule (Redis 7.0, `geo.c: geoaddCommand, geodistCommand, geohashCommand, geoposCommand`):
-//! GEOADD turns coordinates into scores and goes on as ZADD, which is also what replicas are told.
-//! The others answer with a null for each member that is not there.
+//! GEOADD converts coordinates to scores and continues as ZADD, which is also what it propagates.
+//! The others reply with null for each missing member.
 
 use bytes::Bytes;
 
@@ -56,7 +56,7 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// Which members GEOADD may touch.
+/// The NX or XX option of GEOADD.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Condition {
     Always,
@@ -64,14 +64,14 @@ enum Condition {
     IfPresent,
 }
 
-/// What GEOADD answers with.
+/// The count that GEOADD returns: added members, or with CH also updated ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Answer {
     Added,
     Changed,
 }
 
-/// Reads the words before the places; how many there are.
+/// Parses the leading options of GEOADD; also returns their number.
 fn read_options(words: &[Bytes]) -> Result<(Condition, Answer, usize), Reply> {
     let (mut condition, mut answer) = (Condition::Always, Answer::Added);
     let mut count = 0;
@@ -122,7 +122,7 @@ fn geoadd(call: &mut Call) -> Done {
     Ok(Outcome::changed(reply, key, told))
 }
 
-/// Gives members their scores; how many were added, and how many have another score than before.
+/// Sets the members' scores; returns the numbers of added and of updated members.
 fn put_all(
     zset: &mut Zset,
     places: &[(&Bytes, u64)],
@@ -158,7 +158,7 @@ fn geodist(call: &mut Call) -> Done {
     Ok(length.unwrap_or(Reply::Null).into())
 }
 
-/// Answers with something of each member that is named.
+/// Replies with an array holding a function of each named member's position, or `missing`.
 fn each(call: &mut Call, missing: Reply, told: fn(Point, &Dialect) -> Reply) -> Done {
     let (members, dialect) = (&call.args[2..], call.context.dialect());
     let zset = call.get::<Zset>(&call.args[1])?;

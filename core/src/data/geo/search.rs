@@ -1,9 +1,9 @@
-//! GEOSEARCH, GEORADIUS and their kin: the places within an area.
+//! GEOSEARCH, GEORADIUS and their variants: the members within an area.
 //!
-//! The rule (Redis 7.0, `geo.c: georadiusGeneric, geoGetPointsInRange`): places come in the order
-//! in which they are found (`area`), unless they are to be sorted by their distance. COUNT alone
-//! gives the nearest; with ANY the search ends as soon as it has found enough. What is stored takes
-//! the place of whatever was there; if nothing was found, the key goes.
+//! The rule (Redis 7.0, `geo.c: georadiusGeneric, geoGetPointsInRange`): members are returned in
+//! the order in which the cells are scanned, unless they are sorted by distance. COUNT alone
+//! returns the nearest; with ANY the search stops once it has enough. A stored result overwrites
+//! the destination; an empty one deletes it.
 
 use bytes::Bytes;
 
@@ -17,9 +17,10 @@ use crate::data::value::Held;
 use crate::data::zset::Zset;
 use crate::data::{Classes, Dialect, Flags, KeyRule, KeySpec, KeyUse, Outcome, Reply, Row, Spec};
 
-/// Commands that only answer.
+/// The defaults for the specs of read-only searches.
 const READ: Spec = Spec { flags: Flags::READONLY, uses: &[KeyUse::READS], ..GEO };
-/// Commands that answer, or store what they found. To look for the source counts as a read.
+/// The defaults for the specs of searches with a STORE option. The lookup of the source counts as a
+/// read.
 const READ_OR_STORE: Spec =
     Spec { flags: WRITE_GROW.with(Flags::MOVABLE_KEYS).with(Flags::GIVES_OLD), ..GEO };
 
@@ -116,7 +117,7 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// Reads the arguments that stand at their places; where the options begin.
+/// A parser for a command's positional arguments; returns the index of the first option.
 type ReadHead = fn(&[Bytes], &mut Options) -> Result<usize, Reply>;
 
 fn around_point(args: &[Bytes], options: &mut Options) -> Result<usize, Reply> {
@@ -126,7 +127,7 @@ fn around_point(args: &[Bytes], options: &mut Options) -> Result<usize, Reply> {
 }
 
 fn around_member(args: &[Bytes], options: &mut Options) -> Result<usize, Reply> {
-    // How far is not even read if there is no member to start from.
+    // The radius is not even parsed if the key is missing.
     if options.has_source() {
         options.start_at_member(&args[2])?;
         options.within_radius(&args[3], &args[4])?;
@@ -154,7 +155,7 @@ fn search(call: &mut Call, source_at: usize, grammar: Grammar, head: ReadHead) -
     Ok(Reply::Array(replies.collect()).into())
 }
 
-/// A place that was found.
+/// A member within the search area.
 struct Found {
     member: Bytes,
     score: f64,
@@ -176,7 +177,7 @@ impl Found {
     }
 }
 
-/// The places that are wanted, in order.
+/// Returns the matches, sorted and truncated as `search` requests.
 fn find(source: &Zset, area: Area, search: &Search) -> Vec<Found> {
     let most = match search.count {
         Count::Any(count) => count,
@@ -200,7 +201,7 @@ fn find(source: &Zset, area: Area, search: &Search) -> Vec<Found> {
     found
 }
 
-/// The places within an area, cell by cell.
+/// Iterates over the members within `area`, cell by cell.
 fn all_within(source: &Zset, area: &Area) -> impl Iterator<Item = Found> {
     area.cells().into_iter().flat_map(move |cell| {
         let scores = cell.scores();
@@ -215,7 +216,7 @@ fn all_within(source: &Zset, area: &Area) -> impl Iterator<Item = Found> {
     })
 }
 
-/// Puts what was found in the place of whatever a key holds.
+/// Overwrites `target` with the matches, or deletes it if there are none.
 fn store(call: &mut Call, target: &Bytes, found: Vec<Found>, kept: Kept, unit_m: f64) -> Outcome {
     let reply = Reply::Integer(found.len() as i64);
     if found.is_empty() {
@@ -233,7 +234,7 @@ fn store(call: &mut Call, target: &Bytes, found: Vec<Found>, kept: Kept, unit_m:
         };
         stored.set(&one.member, score, &call.context.sizes);
     }
-    // Whoever was there may be expired.
+    // Apply lazy expiry to the destination.
     call.exists(target);
     call.store(target, stored.into_value());
     let is_worded = call.args[0].eq_ignore_ascii_case(b"geosearchstore");

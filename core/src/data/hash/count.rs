@@ -1,8 +1,8 @@
-//! Fields as counters: HINCRBY, HINCRBYFLOAT.
+//! HINCRBY and HINCRBYFLOAT.
 //!
-//! The rule (Redis 7.0, `t_hash.c: hincrbyCommand, hincrbyfloatCommand`): as for strings, a value
-//! must spell a number, and a field that is not there counts as 0. What replicas get of
-//! HINCRBYFLOAT is the sum, not the step: they might add otherwise.
+//! The rule (Redis 7.0, `t_hash.c: hincrbyCommand, hincrbyfloatCommand`): as for strings, the value
+//! must parse as a number, and a missing field counts as 0. HINCRBYFLOAT propagates the result, not
+//! the increment, because a replica might round differently.
 
 use bytes::Bytes;
 
@@ -66,7 +66,7 @@ fn hincrbyfloat(call: &mut Call) -> Done {
     Ok(Outcome::changed(Reply::Bulk(sum), key, set))
 }
 
-/// What the field holds.
+/// Returns the current value of the field that the command names.
 fn counter(call: &mut Call) -> Result<Option<Bytes>, Reply> {
     let field = &call.args[2];
     Ok(call.get::<Hash>(&call.args[1])?.and_then(|hash| hash.get(field)).cloned())

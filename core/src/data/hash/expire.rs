@@ -1,12 +1,13 @@
-//! HEXPIRE and its kin: fields get a time to live, are read with it, or set with it.
+//! Hash field expiration: the HEXPIRE and HTTL families, HPERSIST, HGETEX, HGETDEL and HSETEX.
 //!
 //! The rule (Redis 8.0, `t_hash.c: hexpireGenericCommand, httlGenericCommand, hgetexCommand,
-//! hsetexCommand, hgetdelCommand`): FIELDS names how many fields follow, and then each of them. Of
-//! each field, HEXPIRE answers 1 if it has the time now, 0 if a condition forbids it, 2 if the time
-//! is over and the field with it, and -2 if there is no such field. Replicas are told the moment.
+//! hsetexCommand, hgetdelCommand`): FIELDS is followed by a count and that many fields. For each
+//! field, HEXPIRE replies 1 if the TTL was set, 0 if a condition failed, 2 if the time is in the
+//! past and the field was deleted, and -2 if the field is missing. Expiries are propagated as
+//! absolute times.
 //!
-//! Valkey 9 has the same commands, with other errors. There, options may come more than once, and a
-//! time to live may be as long as that of a key.
+//! Valkey 9 has the same commands with different errors. It allows repeated options, and TTLs as
+//! long as those of keys.
 
 use bytes::Bytes;
 
@@ -19,11 +20,11 @@ use crate::data::number::integer_argument;
 use crate::data::string::{READ_FAST, WRITE_FAST, WRITE_GROW_FAST};
 use crate::data::{Args, Classes, Context, Expiry, KeyUse, Outcome, Reply, Row, Spec};
 
-/// What commands that set a time have in common.
+/// The defaults for the specs of commands that set field TTLs.
 const SETS: Spec =
     Spec { arity: -6, flags: WRITE_FAST, since: "7.4.0", uses: &[KeyUse::ADJUSTS], ..HASH };
 
-/// What commands that tell a time have in common.
+/// The defaults for the specs of commands that return field TTLs.
 const TELLS: Spec = Spec {
     arity: -5,
     flags: READ_FAST,
@@ -151,7 +152,7 @@ const NOT_ALLOWED: i64 = 0;
 const DONE: i64 = 1;
 const DELETED: i64 = 2;
 
-/// The words behind `FIELDS numfields`, of which there are `each` for every field.
+/// Parses `FIELDS numfields ...` and returns the arguments after the count, `each` per field.
 fn fields_of(words: &[Bytes], each: usize) -> Result<&[Bytes], Reply> {
     let error = |text: &str| Reply::error(format!("ERR {text}"));
     let [word, count, fields @ ..] = words else {
@@ -169,7 +170,7 @@ fn fields_of(words: &[Bytes], each: usize) -> Result<&[Bytes], Reply> {
     }
 }
 
-/// The moment that a call names, which is not before 1970.
+/// Parses a non-negative time argument into an absolute expiry.
 pub(super) fn moment(form: TimeForm, text: &[u8], call: &Call) -> Result<Expiry, Reply> {
     let amount = integer_argument(text)?;
     if amount < 0 {
@@ -181,10 +182,10 @@ pub(super) fn moment(form: TimeForm, text: &[u8], call: &Call) -> Result<Expiry,
     at.ok_or_else(|| TimeForm::invalid(call.spec.name))
 }
 
-/// The last moment that a field can have (`ebuckets.h: EB_EXPIRE_TIME_MAX`).
+/// The latest expiry that a field can have (`ebuckets.h: EB_EXPIRE_TIME_MAX`).
 const EXPIRY_MAX_MS: i64 = 0x0000_FFFF_FFFF_FFFE;
 
-/// How many words stand before FIELDS, of which there is at most one unless options repeat.
+/// Returns the number of arguments before FIELDS: at most one, unless options may repeat.
 fn options_len(words: &[Bytes], call: &Call) -> usize {
     let found = words.iter().position(|word| word.eq_ignore_ascii_case(b"FIELDS"));
     match found {
@@ -193,12 +194,13 @@ fn options_len(words: &[Bytes], call: &Call) -> usize {
     }
 }
 
-/// A list of what is made of each field.
+/// Builds an array reply with one element per field.
 fn of_each<T>(fields: &[T], tell: impl FnMut(&T) -> Reply) -> Reply {
     Reply::Array(fields.iter().map(tell).collect())
 }
 
-/// Whether a hash is there. Another type is an error, which Valkey tells after all others.
+/// Checks whether the key holds a hash. WRONGTYPE is the outer error in Redis, and the inner one in
+/// Valkey, which reports it after all others.
 fn is_hash(call: &mut Call) -> Result<Result<bool, Reply>, Reply> {
     let is_there = call.get::<Hash>(&call.args[1]).map(|hash| hash.is_some());
     match call.context.dialect().field_options_repeat {
@@ -242,19 +244,19 @@ fn set_times(call: &mut Call, form: TimeForm) -> Done {
     Ok(tell_change(call, reply, Change { dated, deleted }, Some(after)))
 }
 
-/// Whether a field that gets this time is gone at once.
+/// Whether setting the expiry `after` deletes a field immediately.
 fn is_due(context: &Context, after: Expiry) -> bool {
     context.is_due(after)
 }
 
-/// What a call did to the fields of a hash.
+/// The fields whose TTL a command changed, and those it deleted.
 struct Change {
     dated: Vec<Bytes>,
     deleted: Vec<Bytes>,
 }
 
-/// Tells replicas and listeners which fields expire at another moment from now on, or never, and
-/// which are gone.
+/// Emits the events for `change` and builds the outcome that propagates it. `at` is the new expiry,
+/// or `None` if the TTL was removed.
 fn tell_change(call: &mut Call, reply: Reply, change: Change, at: Option<Expiry>) -> Outcome {
     let key = &call.args[1];
     let mut propagate = Vec::new();
@@ -272,7 +274,7 @@ fn tell_change(call: &mut Call, reply: Reply, change: Change, at: Option<Expiry>
     Outcome { propagate, touched: vec![key.clone()], ..reply.into() }
 }
 
-/// A call of HPEXPIREAT or HPERSIST.
+/// Builds the HPEXPIREAT, or for `None` the HPERSIST, to propagate.
 fn date_fields(key: &Bytes, fields: Vec<Bytes>, at: Option<Expiry>) -> Args {
     let mut call = match at {
         Some(at) => {

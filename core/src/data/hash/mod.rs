@@ -1,11 +1,10 @@
-//! Hashes: fields, each with a value.
+//! The hash type.
 //!
-//! The rule (Redis 7.0, `t_hash.c: hashTypeTryConversion, hashTypeSet`): a small hash keeps its
-//! fields one behind the other, in the order in which they came (`listpack`); with a field or a
-//! value that is too long, or one field too many, it becomes a `hashtable`, and stays one.
+//! The rule (Redis 7.0, `t_hash.c: hashTypeTryConversion,
+//! hashTypeSet`): a small hash is a `listpack`, in insertion order. A field or value that is too
+//! long, or too many fields, converts it to a `hashtable` for good.
 //!
-//! How we differ: a real hash table has an order that changes from process to process; ours is the
-//! one in which scans go through a table.
+//! How we differ: the order of a real hash table varies between processes; ours is the scan order.
 
 pub(in crate::data) mod count;
 pub(in crate::data) mod expire;
@@ -27,7 +26,7 @@ use crate::data::value::Kind;
 use crate::data::{Group, KeySpec, Sizes, Spec};
 use times::Times;
 
-/// What most rows of hashes have in common.
+/// The defaults for the specs of hash commands.
 const HASH: Spec = Spec { keys: KeySpec::ONE, since: "2.0.0", group: Group::Hash, ..Spec::BLANK };
 
 const RDB_TABLE: u8 = 4;
@@ -35,24 +34,24 @@ const RDB_LISTPACK: u8 = 16;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Form {
-    /// In the order in which the fields came.
+    /// Fields are in insertion order.
     #[default]
     Listpack,
-    /// In the order in which scans go through a table.
+    /// Fields are in scan order.
     Table,
 }
 
-/// The fields of a hash, with their values.
+/// A Redis hash: fields and their values.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Hash {
     fields: Sequence<Named<Bytes>>,
     form: Form,
-    /// When fields expire, if any does.
+    /// The field expiries; `None` if no field has a TTL.
     times: Option<Box<Times>>,
 }
 
 impl Hash {
-    /// A hash of these fields in their order; nothing if one of them is there twice.
+    /// Builds a hash from `fields`, in order; `None` if a field is duplicated.
     pub fn of(fields: Vec<(Bytes, Bytes)>, sizes: &Sizes) -> Option<Hash> {
         let mut names: Vec<&Bytes> = fields.iter().map(|(field, _)| field).collect();
         names.sort();
@@ -91,7 +90,7 @@ impl Hash {
         Some(found.entry_mut().1)
     }
 
-    /// Gives a field a value; whether the field is new.
+    /// Sets a field and clears its TTL; returns whether the field is new.
     pub fn set(&mut self, field: &Bytes, value: Bytes, sizes: &Sizes) -> bool {
         self.set_expiry(field, None);
         let longest = field.len().max(value.len()) as u64;
@@ -121,7 +120,7 @@ impl Hash {
         (self.fields, self.form) = (fields.into_iter().collect(), Form::Table);
     }
 
-    /// Takes a field out; its value, if it was there.
+    /// Removes a field and returns its value.
     pub fn remove(&mut self, field: &[u8]) -> Option<Bytes> {
         let removed = match self.form {
             Form::Listpack => self.fields.remove(self.fields.find_anywhere(field).ok()?),
@@ -132,7 +131,7 @@ impl Hash {
         Some(value)
     }
 
-    /// The field at a place, with its value; there are as many places as fields.
+    /// Returns the field and value at an index in iteration order.
     pub fn at(&self, place: usize) -> Option<&(Bytes, Bytes)> {
         self.fields.get(place).map(Named::entry)
     }
@@ -141,7 +140,7 @@ impl Hash {
         self.fields.iter().map(Named::entry)
     }
 
-    /// About `count` fields from a cursor on, with their values, and the next cursor.
+    /// Returns one HSCAN page of about `count` entries from `cursor`, and the next cursor.
     fn page(&self, cursor: u64, count: usize) -> (Vec<Entry>, u64) {
         let (places, next) = match self.form {
             Form::Listpack => (0..self.len(), 0),
@@ -151,7 +150,7 @@ impl Hash {
         (self.fields.range(places).map(Named::entry).map(entry).collect(), next)
     }
 
-    /// Fields and values one after the other.
+    /// Iterates over alternating fields and values.
     fn texts(&self) -> impl Iterator<Item = &[u8]> {
         self.iter().flat_map(|(field, value)| [&field[..], &value[..]])
     }
@@ -215,7 +214,7 @@ impl Kind for Hash {
 
 impl Hash {
     fn memory_by(&self, samples: usize) -> usize {
-        /// The head of a hash table, and an entry of it.
+        /// The sizes of a `dict` and, below, of a `dictEntry`.
         const TABLE: usize = 56;
         const ENTRY: usize = 24;
         match self.form {

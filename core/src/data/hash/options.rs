@@ -1,8 +1,8 @@
-//! What HGETEX and HSETEX may be told before FIELDS.
+//! The options of HGETEX and HSETEX that precede FIELDS.
 //!
 //! The rule (Redis 8.0, `t_hash.c: parseExpireTime`; Valkey 9, `server.c:
-//! parseExtendedCommandArgumentsOrReply`): of each kind of option there is one. In Valkey the same
-//! one may come again, and the key may have conditions, too.
+//! parseExtendedCommandArgumentsOrReply`): at most one option of each kind is allowed. Valkey
+//! allows the same option to be repeated, and also has conditions on the key.
 
 use bytes::Bytes;
 
@@ -11,7 +11,7 @@ use crate::data::execute::Call;
 use crate::data::expire::TimeForm;
 use crate::data::{Expiry, Reply};
 
-/// What must be there, or must not, for anything to be set.
+/// An existence condition: FNX or FXX on the fields, NX or XX on the key.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Condition {
     Always,
@@ -29,28 +29,28 @@ impl Condition {
     }
 }
 
-/// What becomes of the time to live of fields.
+/// The TTL option: none, KEEPTTL, PERSIST or an expiry.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Lifetime {
     Unsaid,
     Keep,
     Persist,
-    /// Until the time that this word and the next one say.
+    /// EX, PX, EXAT or PXAT, at this argument index; the time is the next argument.
     Until(usize),
 }
 
-/// What stands before FIELDS in HGETEX and HSETEX.
+/// The parsed options of HGETEX or HSETEX.
 pub(super) struct Options {
-    /// On the key itself; only Valkey has it.
+    /// NX or XX on the key itself; Valkey only.
     pub key: Condition,
     pub fields: Condition,
     pub lifetime: Lifetime,
-    /// How many words that is.
+    /// The number of arguments that the options take.
     pub len: usize,
 }
 
 impl Options {
-    /// The moment that a time option says.
+    /// Parses the time of an EX, PX, EXAT or PXAT option; `None` without one.
     pub fn expiry(&self, words: &[Bytes], call: &Call) -> Result<Option<Expiry>, Reply> {
         let Lifetime::Until(place) = self.lifetime else { return Ok(None) };
         let form = TimeForm::of_option(&words[place]).expect("this word was read as a time option");
@@ -62,7 +62,7 @@ pub(super) fn read_options(words: &[Bytes], call: &Call) -> Result<Options, Repl
     let is_valkey = call.context.dialect().field_options_repeat;
     let (key, fields, lifetime) = (Condition::Always, Condition::Always, Lifetime::Unsaid);
     let mut options = Options { key, fields, lifetime, len: 0 };
-    // Of each kind there is one; where options may repeat, it is the same one again.
+    // The option seen of each kind; Valkey allows the same one again.
     let mut chosen: [Option<&Bytes>; 3] = [None; 3];
     while let Some(word) = words.get(options.len) {
         let is = |name: &str| word.eq_ignore_ascii_case(name.as_bytes());
@@ -70,7 +70,7 @@ pub(super) fn read_options(words: &[Bytes], call: &Call) -> Result<Options, Repl
             _ if is("FIELDS") => break,
             (Some(_), Some(_)) => {
                 options.lifetime = Lifetime::Until(options.len);
-                // Valkey reads the time that counts, when everything else is right.
+                // Valkey parses only the effective time, after all other checks.
                 if !is_valkey {
                     options.expiry(words, call)?;
                 }
@@ -94,7 +94,7 @@ pub(super) fn read_options(words: &[Bytes], call: &Call) -> Result<Options, Repl
     Ok(options)
 }
 
-/// Sets one option, and returns its kind.
+/// Stores `value` in `option` and returns `kind` unchanged.
 fn set<T>(option: &mut T, value: T, kind: usize) -> usize {
     *option = value;
     kind

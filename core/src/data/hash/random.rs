@@ -1,12 +1,11 @@
-//! Fields at random: HRANDFIELD.
+//! HRANDFIELD.
 //!
 //! The rule (Redis 7.0, `t_hash.c: hrandfieldCommand, hrandfieldWithCountCommand`): without a count
-//! it is one field, or null. With one it is a list: of so many different fields, or of all of them
-//! if there are no more; and of as many draws as a negative count says, in which a field may come
-//! again.
+//! the reply is one field, or null. A positive count returns up to that many distinct fields. A
+//! negative count returns exactly that many, sampled with replacement.
 //!
-//! How we differ: a real server goes on drawing until its memory is full. We refuse more than
-//! [`DRAWS_MAX`] draws, with the error for a number that is out of range.
+//! How we differ: a real server samples until it runs out of memory. We reject more than
+//! [`DRAWS_MAX`] samples with the out-of-range error.
 
 use bytes::Bytes;
 
@@ -16,7 +15,7 @@ use crate::data::number::integer_argument;
 use crate::data::{Flags, KeyUse, Reply, Row, Spec};
 use crate::words::Dice;
 
-/// How often one call may draw.
+/// The maximum number of samples for a negative count.
 const DRAWS_MAX: u64 = 1 << 20;
 
 pub(in crate::data) const ROWS: &[Row] = &[Row {
@@ -54,14 +53,14 @@ fn hrandfield(call: &mut Call) -> Done {
     Ok(reply.into())
 }
 
-/// Whether what belongs to a member is shown with it.
+/// Whether the reply includes values or scores (WITHVALUES, WITHSCORES).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::data) enum Shown {
     Alone,
     WithValues,
 }
 
-/// Of how many members at random a list is to be.
+/// The count argument of HRANDFIELD or ZRANDMEMBER, with its option.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::data) struct Wanted {
     count: i64,
@@ -69,7 +68,7 @@ pub(in crate::data) struct Wanted {
 }
 
 impl Wanted {
-    /// Reads `[count [WORD]]`, in which the word asks for what belongs to the members.
+    /// Parses `[count [WORD]]`, where `word` is WITHVALUES or WITHSCORES.
     pub fn read(args: &[Bytes], word: &str) -> Result<Option<Wanted>, Reply> {
         let Some((count, rest)) = args.split_first() else { return Ok(None) };
         let count = integer_argument(count)?;
@@ -89,7 +88,8 @@ impl Wanted {
         Ok(Some(Wanted { count, shown }))
     }
 
-    /// The places of the members that are drawn among so many.
+    /// Samples indexes below `len`: distinct for a positive count, with replacement for a negative
+    /// one.
     pub fn places(self, len: usize, dice: &mut Dice) -> Result<Vec<usize>, Reply> {
         if let Ok(count) = usize::try_from(self.count) {
             return Ok(dice.several(count, len));

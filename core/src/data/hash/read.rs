@@ -1,7 +1,7 @@
-//! Reading a hash: one field, some, or all of them.
+//! Commands that read a hash: HGET, HMGET, HGETALL, HSCAN and others.
 //!
-//! The rule (Redis 7.0, `t_hash.c: hgetCommand, hmgetCommand, genericHgetallCommand`): a key that
-//! is not there is a hash without fields. Only HGET of a field says so with null.
+//! The rule (Redis 7.0, `t_hash.c: hgetCommand, hmgetCommand, genericHgetallCommand`): a missing
+//! key reads as an empty hash. The value of a missing field is null.
 
 use bytes::Bytes;
 
@@ -11,10 +11,10 @@ use crate::data::scan::{SCAN_MEMBERS, Scanned, scan_members, scan_parts};
 use crate::data::string::READ_FAST;
 use crate::data::{Flags, Group, KeyUse, Reply, Row, Spec};
 
-/// What commands that look at one field have in common.
+/// The defaults for the specs of commands that read one field.
 const ONE_FIELD: Spec = Spec { arity: 3, flags: READ_FAST, usage: "key field", ..HASH };
 
-/// What commands that show a whole hash have in common.
+/// The defaults for the specs of commands that return a whole hash.
 const WHOLE: Spec = Spec {
     arity: 2,
     flags: Flags::READONLY,
@@ -109,7 +109,7 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// HSCAN since Redis 7.4.
+/// HSCAN with the NOVALUES option, added in Redis 7.4.
 pub(in crate::data) const NO_VALUES: &[Row] = &[Row {
     spec: Spec {
         name: "hscan",
@@ -121,14 +121,14 @@ pub(in crate::data) const NO_VALUES: &[Row] = &[Row {
     run: |call| scan_parts(call, Scanned::Fields, Hash::page),
 }];
 
-/// A reply about the value of the field that is the second argument.
+/// Replies with a function of the value of the field named by `args[2]`.
 fn about_field(call: &mut Call, tell: impl FnOnce(Option<&Bytes>) -> Reply) -> Done {
     let field = &call.args[2];
     let hash = call.get::<Hash>(&call.args[1])?;
     Ok(tell(hash.and_then(|hash| hash.get(field))).into())
 }
 
-/// Something of each field.
+/// Maps every field and value of the hash; empty if the key is missing.
 fn each<T>(call: &mut Call, tell: impl Fn(&(Bytes, Bytes)) -> T) -> Result<Vec<T>, Reply> {
     let hash = call.get::<Hash>(&call.args[1])?;
     Ok(hash.map_or_else(Vec::new, |hash| hash.iter().map(tell).collect()))

@@ -1,12 +1,11 @@
-//! Fields with a time to live.
+//! The storage and expiry of hash field TTLs.
 //!
-//! The rule (Redis 8.0, Valkey 9, `t_hash.c`; Redis 7.0 has no such fields): a field whose time is
-//! over is gone for whoever asks, and a master tells its replicas so. A field that gets another
-//! value lives on without an end, unless the command says otherwise.
+//! The rule (Redis 8.0, Valkey 9, `t_hash.c`; Redis 7.0 has no field TTLs): an expired field reads
+//! as missing, and a master propagates its deletion. Overwriting a field clears its TTL, unless the
+//! command keeps it.
 //!
-//! How we differ: a master takes such fields out as soon as any command looks for a key. So HLEN
-//! never counts them, which the real server does for a short while. A replica shows them until its
-//! master says that they are gone.
+//! How we differ: a master deletes expired fields on any key lookup. So HLEN never counts them,
+//! which a real server does briefly. A replica returns them until its master deletes them.
 
 use bytes::Bytes;
 use imbl::{OrdMap, OrdSet};
@@ -16,7 +15,7 @@ use crate::data::value::{Held, Kind};
 use crate::data::{Args, Classes, Context, Expiry, Keyspace, Role};
 use crate::words::Time;
 
-/// When the fields of a hash expire, as far as they do.
+/// The expiries of a hash's fields, indexed by field and by time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Times {
     by_field: OrdMap<Bytes, Expiry>,
@@ -28,17 +27,17 @@ impl Hash {
         self.times.as_deref()
     }
 
-    /// When a field expires, if it ever does.
+    /// Returns the expiry of `field`, if it has a TTL.
     pub fn expiry(&self, field: &[u8]) -> Option<Expiry> {
         self.times()?.by_field.get(field).copied()
     }
 
-    /// When the first field expires.
+    /// Returns the earliest field expiry.
     pub fn next_expiry(&self) -> Option<Expiry> {
         self.times()?.due.get_min().map(|(expiry, _)| *expiry)
     }
 
-    /// Gives a field that is there a time to live, or takes it away; the one that it had.
+    /// Sets or clears the expiry of an existing field; returns the previous one.
     pub fn set_expiry(&mut self, field: &Bytes, expiry: Option<Expiry>) -> Option<Expiry> {
         if self.times.is_none() && expiry.is_none() {
             return None;
@@ -60,7 +59,7 @@ impl Hash {
         before
     }
 
-    /// Takes the fields out whose time is over; their names.
+    /// Removes the expired fields and returns their names.
     fn take_due(&mut self, now: Time) -> Vec<Bytes> {
         let due = self.times.iter().flat_map(|times| times.due.iter());
         let due = due.take_while(|(expiry, _)| expiry.is_past(now));
@@ -72,7 +71,7 @@ impl Hash {
     }
 }
 
-/// The fields of a hash that expire, and when.
+/// Returns the fields of the hash at `key` that have a TTL, with their expiries.
 pub fn dated_fields(keyspace: &Keyspace, key: &[u8]) -> Vec<(Bytes, Expiry)> {
     let times =
         keyspace.get_stored(key).and_then(<Hash as Held>::of).and_then(|hash| hash.times.as_ref());
@@ -80,7 +79,7 @@ pub fn dated_fields(keyspace: &Keyspace, key: &[u8]) -> Vec<(Bytes, Expiry)> {
     dated.map(|(field, at)| (field.clone(), *at)).collect()
 }
 
-/// A master takes the fields out whose time is over, whichever hash they are in.
+/// On a master, deletes the expired fields of all hashes and queues their HDELs for propagation.
 pub(in crate::data) fn expire_fields(keyspace: &mut Keyspace, context: &mut Context) {
     if context.role != Role::Master {
         return;
@@ -101,7 +100,7 @@ pub(in crate::data) fn expire_fields(keyspace: &mut Keyspace, context: &mut Cont
     }
 }
 
-/// A call of HDEL.
+/// Builds an HDEL command.
 pub(super) fn delete_fields(key: &Bytes, fields: Vec<Bytes>) -> Args {
     [Bytes::from_static(b"HDEL"), key.clone()].into_iter().chain(fields).collect()
 }

@@ -1,8 +1,8 @@
-//! Giving fields their values, and taking fields away.
+//! HSET, HMSET, HSETNX and HDEL.
 //!
-//! The rule (Redis 7.0, `t_hash.c: hsetCommand, hsetnxCommand, hdelCommand`): a hash begins with
-//! its first field and goes with its last one. HSET tells how many fields are new; HMSET is the
-//! same command from before it did. All of them are the event `hset`.
+//! The rule (Redis 7.0, `t_hash.c: hsetCommand, hsetnxCommand, hdelCommand`): a hash is created
+//! with its first field and deleted with its last. HSET returns the number of new fields; the older
+//! HMSET replies OK. All commands that set fields emit `hset`.
 
 use bytes::Bytes;
 
@@ -11,7 +11,7 @@ use crate::data::execute::{Call, Done};
 use crate::data::string::{WRITE_FAST, WRITE_GROW_FAST};
 use crate::data::{Classes, KeyUse, Reply, Row, Spec};
 
-/// HSET and HMSET.
+/// The shared spec of HSET and HMSET.
 const SET: Spec = Spec {
     arity: -4,
     flags: WRITE_GROW_FAST,
@@ -61,7 +61,7 @@ fn hset(call: &mut Call, name: &'static str, tell: impl FnOnce(usize) -> Reply) 
     Ok(call.changed(tell(new), vec![call.args[1].clone()]))
 }
 
-/// Gives fields the values that stand behind them; how many are new.
+/// Sets the field-value `pairs`; returns the number of new fields.
 fn set_fields(call: &mut Call, pairs: &[Bytes]) -> Result<usize, Reply> {
     let (key, sizes) = (&call.args[1], call.context.sizes);
     let new = call.change_or_make(key, |hash: &mut Hash| {

@@ -1,12 +1,11 @@
-//! PFDEBUG and PFSELFTEST, with which the authors of Redis look into a HyperLogLog.
+//! PFDEBUG and PFSELFTEST: the HyperLogLog debugging commands.
 //!
-//! The rule (Redis 7.0, `hyperloglog.c: pfdebugCommand`): GETREG and TODENSE write the registers
-//! with six bits for each if they are not yet, and then replicas are told to do so too. DECODE
-//! shows runs: `z` and `Z` for empty registers in one byte and in two, and `v` for a rank and how
-//! many have it.
+//! The rule (Redis 7.0, `hyperloglog.c: pfdebugCommand`): GETREG and TODENSE convert a sparse value
+//! to dense, and are propagated if they did. DECODE lists the runs: `z` and `Z` for one-byte and
+//! two-byte runs of empty registers, `v` for a rank and its run length.
 //!
-//! How we differ: PFSELFTEST lets a real server test its code, which takes a second. Ours was
-//! tested before it was built.
+//! How we differ: on a real server PFSELFTEST runs a self-test for about a second; here it only
+//! replies OK.
 
 use super::sparse::Run;
 use super::stored::{Form, make_dense};
@@ -70,13 +69,13 @@ fn pfdebug(call: &mut Call) -> Done {
     Ok(reply.into())
 }
 
-/// Answers after the registers have got six bits each.
+/// Converts the value to the dense encoding if it is sparse, then replies with `reply`.
 fn become_dense(call: &mut Call, from: Form, reply: Reply) -> Done {
     if from == Form::Dense {
         return Ok(reply.into());
     }
     call.change_text(&call.args[2], make_dense)??;
-    // Who watches the key is not told.
+    // No key is touched, so WATCH is not triggered.
     Ok(call.changed(reply, Vec::new()))
 }
 

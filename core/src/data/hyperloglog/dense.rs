@@ -1,8 +1,8 @@
-//! All registers side by side, six bits for each.
+//! The dense HyperLogLog encoding: six bits per register.
 //!
-//! The rule (Redis 7.0, `hyperloglog.c: HLL_DENSE_GET_REGISTER, HLL_DENSE_SET_REGISTER`): the bits
-//! of the first register are the lowest ones of the first byte. What does not fit into a byte goes
-//! on with the lowest bits of the next one.
+//! The rule (Redis 7.0, `hyperloglog.c: HLL_DENSE_GET_REGISTER, HLL_DENSE_SET_REGISTER`): registers
+//! are packed from the least significant bit of the first byte on. A register that crosses a byte
+//! boundary continues in the low bits of the next byte.
 
 use super::element::REGISTERS;
 
@@ -10,13 +10,13 @@ const BITS: usize = 6;
 const MASK: u16 = (1 << BITS) - 1;
 pub(super) const BYTES: usize = REGISTERS * BITS / 8;
 
-/// The rank in a register.
+/// Returns the rank stored in `register`.
 pub(super) fn rank(packed: &[u8], register: usize) -> u8 {
     let (byte, shift) = place(register);
     (pair(packed, byte) >> shift & MASK) as u8
 }
 
-/// Writes a rank, which has six bits, into a register.
+/// Stores a six-bit rank in `register`.
 pub(super) fn set_rank(packed: &mut [u8], register: usize, rank: u8) {
     let (byte, shift) = place(register);
     let others = pair(packed, byte) & !(MASK << shift);
@@ -27,12 +27,12 @@ pub(super) fn set_rank(packed: &mut [u8], register: usize, rank: u8) {
     }
 }
 
-/// The byte in which a register begins, and how many lower bits are not its own.
+/// Returns the byte index and bit shift at which `register` starts.
 fn place(register: usize) -> (usize, usize) {
     (register * BITS / 8, register * BITS % 8)
 }
 
-/// Two bytes as a number; behind the last one is a zero.
+/// Reads two bytes as a little-endian integer; a byte past the end is zero.
 fn pair(packed: &[u8], byte: usize) -> u16 {
     u16::from_le_bytes([packed[byte], packed.get(byte + 1).copied().unwrap_or(0)])
 }

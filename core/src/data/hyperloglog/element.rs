@@ -1,17 +1,17 @@
-//! Where an element falls: into which register, and how rare it is.
+//! Hashing of a HyperLogLog element to a register and a rank.
 //!
 //! The rule (Redis 7.0, `hyperloglog.c: hllPatLen, MurmurHash64A`): an element is hashed to 64 bits
-//! with MurmurHash2. The lowest 14 bits say which of the 16384 registers it belongs to. Its rank is
-//! the place of the first 1 in the other bits, counted from 1: one element in two has the rank 1,
-//! one in four the rank 2, and so on. If all of them are 0, the rank is 51.
+//! with MurmurHash2. The low 14 bits select one of the 16384 registers. The rank is the 1-based
+//! position of the first 1 in the other bits: one element in two has rank 1, one in four rank 2,
+//! and so on. If all are 0, the rank is 51.
 
-/// How many registers there are.
+/// The number of registers.
 pub(super) const REGISTERS: usize = 1 << REGISTER_BITS;
 const REGISTER_BITS: u32 = 14;
 /// The highest rank that an element can have.
 pub(super) const RANK_MAX: u8 = (u64::BITS - REGISTER_BITS) as u8 + 1;
 
-/// What of an element matters.
+/// The register and rank that an element hashes to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Mark {
     pub register: usize,
@@ -27,7 +27,7 @@ impl Mark {
     }
 }
 
-/// MurmurHash2, in its form with 64 bits for processors with 64 bits.
+/// MurmurHash64A, with Redis's seed.
 fn murmur(bytes: &[u8]) -> u64 {
     const SEED: u64 = 0xadc8_3b19;
     const FACTOR: u64 = 0xc6a4_a793_5bd1_e995;

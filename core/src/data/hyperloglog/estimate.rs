@@ -1,19 +1,19 @@
-//! How many different elements there were, judged by the ranks that the registers have.
+//! The HyperLogLog cardinality estimator.
 //!
 //! The rule (Redis 7.0, `hyperloglog.c: hllCount`; O. Ertl, New cardinality estimation algorithms
-//! for HyperLogLog sketches, 2017): a register whose highest rank is r has seen about 2^r elements.
-//! The estimate is their harmonic mean with two corrections: `sigma` for registers that are still
-//! empty, and `tau` for those that cannot go higher. It is rounded to a whole number, half away
-//! from zero; one that is too great for 64 bits is the least of all, as processors make it.
+//! for HyperLogLog sketches, 2017): a register with rank r has seen about 2^r elements. The
+//! estimate is their harmonic mean with two corrections: `sigma` for empty registers and `tau` for
+//! saturated ones. It is rounded half away from zero; one that overflows becomes `i64::MIN`, as the
+//! hardware conversion does.
 
 use super::element::{RANK_MAX, REGISTERS};
 
-/// How many registers have which rank.
+/// The number of registers with each rank.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Histogram([u32; 64]);
 
 impl Histogram {
-    /// Counts ranks, each so many times.
+    /// Builds a histogram from `(rank, count)` pairs.
     pub fn of(ranks: impl IntoIterator<Item = (u8, u32)>) -> Histogram {
         let mut counts = [0_u32; 64];
         for (rank, times) in ranks {
@@ -27,9 +27,9 @@ impl Histogram {
         f64::from(self.0[usize::from(rank)])
     }
 
-    /// How many different elements there were, nearly.
+    /// Returns the estimated cardinality.
     pub fn estimate(&self) -> i64 {
-        /// One half, divided by the natural logarithm of 2.
+        /// `1 / (2 ln 2)`.
         const ALPHA: f64 = 0.721_347_520_444_481_7;
         const ALL: f64 = REGISTERS as f64;
         let highest = tau((ALL - self.count(RANK_MAX)) / ALL) * ALL;
@@ -40,7 +40,7 @@ impl Histogram {
     }
 }
 
-/// x + x^2 + 2 x^4 + 4 x^8 + ..., as far as it makes a difference.
+/// Sums x + x^2 + 2 x^4 + 4 x^8 + ... until it converges.
 fn sigma(mut x: f64) -> f64 {
     if x == 1.0 {
         return f64::INFINITY;
@@ -57,8 +57,7 @@ fn sigma(mut x: f64) -> f64 {
     }
 }
 
-/// A third of 1 - x - (1 - x^(1/2))^2 / 2 - (1 - x^(1/4))^2 / 4 - ..., as far as it makes a
-/// difference.
+/// Sums (1 - x - (1 - x^(1/2))^2 / 2 - (1 - x^(1/4))^2 / 4 - ...) / 3 until it converges.
 fn tau(mut x: f64) -> f64 {
     if x == 0.0 || x == 1.0 {
         return 0.0;

@@ -1,14 +1,14 @@
-//! HyperLogLog: how many different elements there were, nearly, in at most 12 kilobytes.
+//! HyperLogLog: approximate counting of distinct elements in at most 12 KB.
 //!
-//! The problem: who counts visitors must remember them all. The idea: hash every element, and
-//! remember only how rare the rarest hashes were. Where one with ten zeros in front has been seen,
-//! there were about a thousand.
+//! An exact distinct count must store every element. A HyperLogLog hashes each element and keeps
+//! only the longest runs of zero bits seen: a hash with ten zeros in a row suggests about a
+//! thousand elements.
 //!
-//! The rule (Redis 7.0, `hyperloglog.c: pfaddCommand, pfcountCommand, pfmergeCommand`): it is a
-//! string, which GET and SET move like any other. PFADD answers 1 if a register has changed, or if
-//! the key is new. PFCOUNT of one key keeps its answer in the string, so that replicas are told of
-//! it; of several, it estimates what all of them have seen. PFMERGE writes that into the first key,
-//! in which what was there before counts too.
+//! The rule (Redis 7.0, `hyperloglog.c: pfaddCommand, pfcountCommand, pfmergeCommand`): a
+//! HyperLogLog is a string, which GET and SET handle like any other. PFADD replies 1 if a register
+//! changed or the key is new. PFCOUNT of one key caches its result in the string, and is therefore
+//! propagated; of several keys, it estimates their union. PFMERGE stores the union in the first
+//! key, including that key's old content.
 
 pub(in crate::data) mod debug;
 mod dense;
@@ -77,12 +77,12 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// The HyperLogLog that a key holds, if there is one.
+/// Returns the HyperLogLog at `key`; an error if the value is not one.
 fn look_up<'a>(call: &'a mut Call, key: &[u8]) -> Result<Option<Stored<'a>>, Reply> {
     call.text(key)?.map(|text| Stored::read(text)).transpose()
 }
 
-/// If not all registers are there, what was added before that is noticed stays, as in Redis.
+/// PFADD. On a corrupt value, elements added before the corruption is detected remain, as in Redis.
 fn pfadd(call: &mut Call) -> Done {
     let (key, elements, sizes) = (&call.args[1], &call.args[2..], call.context.sizes);
     let is_new = look_up(call, key)?.is_none();
@@ -140,7 +140,7 @@ fn pfmerge(call: &mut Call) -> Done {
     Ok(call.changed(Reply::ok(), vec![key.clone()]))
 }
 
-/// The highest rank that each register has in any of the keys; and sparse, if all of them are.
+/// Returns the per-register maximum over `keys`, and the sparse encoding if all of them are sparse.
 fn merged(call: &mut Call, keys: &[Bytes]) -> Result<(Vec<u8>, Form), Reply> {
     let (mut highest, mut form) = (vec![0; REGISTERS], Form::Sparse);
     for key in keys {
@@ -159,7 +159,7 @@ mod tests {
     use super::*;
     use crate::data::test_server::Server;
 
-    /// The checksum in the DUMP of a key.
+    /// Returns the CRC64 in the key's DUMP payload.
     fn checksum(server: &mut Server, key: &str) -> u64 {
         let Reply::Bulk(dump) = server.run(&format!("DUMP {key}")).reply else {
             panic!("{key} is there")
@@ -172,7 +172,7 @@ mod tests {
         server.run(&format!("PFADD {key} {}", numbers.join(" ")));
     }
 
-    /// The real server gave these estimates, and the same bytes.
+    /// The expected estimates and bytes come from a real server.
     #[test]
     fn a_string_grows_as_on_the_real_server() {
         let (mut server, mut added) = (Server::master(), 0);

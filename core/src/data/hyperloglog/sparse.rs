@@ -1,40 +1,40 @@
-//! Registers as runs of equal ones, while most of them are empty.
+//! The sparse HyperLogLog encoding: run-length encoded registers, used while most are empty.
 //!
-//! The rule (Redis 7.0, `hyperloglog.c: hllSparseSet`): a run takes a byte, and one of many empty
-//! registers takes two.
+//! The rule (Redis 7.0, `hyperloglog.c: hllSparseSet`): a run takes one byte, or two for a long run
+//! of empty registers.
 //! - `00nnnnnn`: n + 1 empty registers, at most 64.
 //! - `01nnnnnn nnnnnnnn`: n + 1 empty registers, at most 16384.
 //! - `1rrrrrnn`: n + 1 registers, at most 4, with the rank r + 1, at most 32.
 //!
-//! Who raises a register cuts its run in up to three. Then neighbours with the same rank are
-//! joined, but only among the five runs from the one before it on.
+//! Raising a register splits its run into up to three. Adjacent runs of equal rank are then merged,
+//! but only among the five runs starting at the previous one.
 
 use bytes::BytesMut;
 
 use super::element::Mark;
 
-/// The highest rank that a run can have.
+/// The highest rank that the sparse encoding can store.
 const RANK_MAX: u8 = 32;
-/// The most registers of a run with a rank.
+/// The maximum length of a run with a non-zero rank (VAL).
 const RANKED_MAX: usize = 4;
-/// The most empty registers that one byte can tell.
+/// The maximum length of a one-byte run of empty registers (ZERO).
 const SHORT_MAX: usize = 64;
 
-/// All registers, as one run: they are empty.
+/// A single XZERO run that covers all registers.
 pub(super) const ALL_EMPTY: [u8; 2] = [0x7f, 0xff];
 
-/// Registers that follow each other.
+/// A run of consecutive registers with the same rank.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Run {
-    /// 0 if they are empty.
+    /// The rank; 0 for empty registers.
     pub rank: u8,
     pub len: usize,
-    /// How many bytes it takes.
+    /// The encoded size of the run.
     pub bytes: usize,
 }
 
 impl Run {
-    /// The run that begins at a place, if the bytes do not end there.
+    /// Decodes the run at offset `at`; `None` at the end of `bytes`.
     pub fn read(bytes: &[u8], at: usize) -> Option<Run> {
         let first = *bytes.get(at)?;
         let low = usize::from(first & 0x3f);
@@ -48,7 +48,7 @@ impl Run {
         })
     }
 
-    /// Writes registers of one rank as the shortest run; nothing if there are none.
+    /// Appends the shortest encoding of a run; nothing if `len` is 0.
     fn write(rank: u8, len: usize, out: &mut Vec<u8>) {
         let Some(more) = len.checked_sub(1) else { return };
         match rank {
@@ -59,7 +59,7 @@ impl Run {
     }
 }
 
-/// All runs of some bytes.
+/// Iterates over the runs in `bytes`.
 pub(super) fn runs(bytes: &[u8]) -> impl Iterator<Item = Run> + '_ {
     let mut at = 0;
     std::iter::from_fn(move || {
@@ -69,19 +69,19 @@ pub(super) fn runs(bytes: &[u8]) -> impl Iterator<Item = Run> + '_ {
     })
 }
 
-/// What came of raising a register.
+/// The result of raising a register in the sparse encoding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Raised {
-    /// It had this rank, or a higher one.
+    /// The register already had this rank or a higher one.
     Not,
     Yes,
-    /// Runs cannot say it, or they would be too long: nothing has changed.
+    /// The rank or the resulting size exceeds the sparse encoding; nothing was changed.
     NoRoom,
-    /// The runs end before the register.
+    /// The value is corrupt: the runs end before the register.
     Missing,
 }
 
-/// Raises a register to the rank of a mark, if it is lower. The runs begin at a place in the text,
+/// Raises the register of `mark` to its rank, if lower. The runs start at offset `begin` of `text`,
 /// which may not grow beyond `bytes_max`.
 pub(super) fn raise(text: &mut BytesMut, begin: usize, mark: Mark, bytes_max: u64) -> Raised {
     if mark.rank > RANK_MAX {
@@ -111,7 +111,7 @@ pub(super) fn raise(text: &mut BytesMut, begin: usize, mark: Mark, bytes_max: u6
     Raised::Yes
 }
 
-/// Joins runs of the same rank, looking at five places from one on.
+/// Merges adjacent runs of equal rank, examining up to five runs from offset `at`.
 fn join_equal(text: &mut BytesMut, mut at: usize) {
     const LOOKS: usize = 5;
     for _ in 0..LOOKS {
@@ -129,7 +129,7 @@ fn join_equal(text: &mut BytesMut, mut at: usize) {
     }
 }
 
-/// Puts bytes in the place of so many others.
+/// Replaces `len` bytes at offset `at` with `by`.
 fn replace(text: &mut BytesMut, at: usize, len: usize, by: &[u8]) {
     let end = (at + len).min(text.len());
     if by.len() == end - at {

@@ -1,10 +1,10 @@
-//! A HyperLogLog as the string that a key holds.
+//! The string representation of a HyperLogLog.
 //!
-//! The rule (Redis 7.0, `hyperloglog.c: hllhdr, isHLLObjectOrReply, hllSparseToDense`): four bytes
-//! `HYLL`, one for the form of the registers, three of no use, and eight for the last estimate, the
-//! low byte first. If the highest bit of these is set, a register has changed since. Behind them
-//! are the registers. They begin as runs and become a row with six bits for each as soon as runs
-//! cannot say a rank, or would make the string longer than `hll-sparse-max-bytes`.
+//! The rule (Redis 7.0, `hyperloglog.c: hllhdr, isHLLObjectOrReply,
+//! hllSparseToDense`): the header is the magic `HYLL`, an encoding byte, three unused bytes, and
+//! the cached cardinality in eight little-endian bytes, whose top bit marks it as stale. The
+//! registers follow. They start sparse and become dense once a rank is too high for a run or the
+//! string would exceed `hll-sparse-max-bytes`.
 
 use bytes::BytesMut;
 
@@ -20,16 +20,16 @@ const COUNT_AT: usize = 8;
 const HEAD_BYTES: usize = 16;
 const CHANGED_SINCE: u64 = 1 << 63;
 
-/// How the registers are written.
+/// The encoding of the registers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Form {
-    /// Six bits for each.
+    /// Six bits per register.
     Dense = 0,
-    /// Runs of equal ones.
+    /// Run-length encoded.
     Sparse = 1,
 }
 
-/// A string that is a HyperLogLog, to be read.
+/// A read-only view of a string with a valid HyperLogLog header.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Stored<'a> {
     text: &'a [u8],
@@ -52,18 +52,18 @@ impl<'a> Stored<'a> {
         &self.text[HEAD_BYTES..]
     }
 
-    /// The runs of a sparse one.
+    /// Iterates over the runs of a sparse HyperLogLog.
     pub fn runs(self) -> impl Iterator<Item = Run> + 'a {
         runs(self.registers())
     }
 
-    /// The last estimate, if it still holds.
+    /// Returns the cached cardinality, unless it is stale.
     pub fn last_estimate(self) -> Option<i64> {
         let bytes = self.text[COUNT_AT..HEAD_BYTES].try_into().expect("these are eight bytes");
         i64::try_from(u64::from_le_bytes(bytes)).ok()
     }
 
-    /// The ranks of all registers.
+    /// Returns the ranks of all registers; fails if a sparse value is corrupt.
     pub fn ranks(self) -> Result<Vec<u8>, Reply> {
         if self.form == Form::Dense {
             let rank = |register| dense::rank(self.registers(), register);
@@ -78,7 +78,7 @@ impl<'a> Stored<'a> {
         if end == REGISTERS { Ok(ranks) } else { Err(corrupted()) }
     }
 
-    /// How many different elements there were, nearly.
+    /// Computes the estimated cardinality; fails if a sparse value is corrupt.
     pub fn estimate(self) -> Result<i64, Reply> {
         let histogram = match self.form {
             Form::Dense => Histogram::of(self.ranks()?.into_iter().map(|rank| (rank, 1))),
@@ -91,12 +91,12 @@ impl<'a> Stored<'a> {
     }
 }
 
-/// The error of runs that are not those of all registers.
+/// Returns the error for sparse runs that do not add up to the number of registers.
 fn corrupted() -> Reply {
     Reply::error("INVALIDOBJ Corrupted HLL object detected")
 }
 
-/// One that has seen nothing, and was not asked yet.
+/// Returns an empty sparse HyperLogLog, without a cached cardinality.
 pub(super) fn empty() -> BytesMut {
     let mut text = BytesMut::from(MAGIC);
     text.extend_from_slice(&[Form::Sparse as u8, 0, 0, 0]);
@@ -105,17 +105,17 @@ pub(super) fn empty() -> BytesMut {
     text
 }
 
-/// Keeps an estimate for the next time.
+/// Stores `estimate` as the cached cardinality.
 pub(super) fn keep_estimate(text: &mut BytesMut, estimate: i64) {
     text[COUNT_AT..HEAD_BYTES].copy_from_slice(&estimate.to_le_bytes());
 }
 
-/// Says that the last estimate does not hold any more.
+/// Marks the cached cardinality as stale.
 pub(super) fn forget_estimate(text: &mut BytesMut) {
     text[HEAD_BYTES - 1] |= 0x80;
 }
 
-/// Writes the registers with six bits for each, if they are not yet.
+/// Converts `text` to the dense encoding, if it is sparse.
 pub(super) fn make_dense(text: &mut BytesMut) -> Result<(), Reply> {
     let stored = Stored::read(text)?;
     if stored.form == Form::Dense {
@@ -131,7 +131,7 @@ pub(super) fn make_dense(text: &mut BytesMut) -> Result<(), Reply> {
     Ok(())
 }
 
-/// Raises a register to the rank of a mark, if it is lower; whether it was.
+/// Raises the register of `mark` to its rank, if lower; returns whether it changed.
 pub(super) fn raise(text: &mut BytesMut, mark: Mark, sizes: &Sizes) -> Result<bool, Reply> {
     if text[FORM_AT] == Form::Sparse as u8 {
         match sparse::raise(text, HEAD_BYTES, mark, sizes.hll_sparse_bytes) {

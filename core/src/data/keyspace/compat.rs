@@ -1,4 +1,4 @@
-//! A deprecated method that needs the private fields; the others are in `core/src/compat`.
+//! A deprecated `Keyspace` method that needs access to private fields.
 
 use super::Keyspace;
 use crate::data::Value;

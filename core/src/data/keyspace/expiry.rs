@@ -1,16 +1,18 @@
-//! When a key expires.
+//! The absolute expiry time of a key or hash field.
 
 use crate::words::Time;
 
-/// The unix time in milliseconds at which a key expires.
+/// The Unix time in milliseconds at which a key expires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Expiry(i64);
 
 impl Expiry {
+    /// Creates an expiry from Unix milliseconds.
     pub const fn from_millis(millis: i64) -> Expiry {
         Expiry(millis)
     }
 
+    /// The expiry in Unix milliseconds.
     pub const fn millis(self) -> i64 {
         self.0
     }

@@ -1,8 +1,8 @@
-//! Which keys have large values.
+//! Tracking of keys with large values.
 //!
-//! The problem: who keeps earlier moments of a server must know how much memory these take, and
-//! there may be a million keys. The idea: small values weigh about the same, so their number is
-//! enough. Of large ones there are few, and each is looked at.
+//! Keeping snapshots of a server requires an estimate of their memory, and there may be a million
+//! keys. Small values have roughly the same size, so counting them is enough. Large values are few,
+//! and are measured one by one.
 
 use bytes::Bytes;
 use imbl::OrdMap;
@@ -10,7 +10,7 @@ use imbl::OrdMap;
 use super::Keyspace;
 use crate::data::Value;
 
-/// A value with more bytes or more elements is large.
+/// A value is large if it exceeds `BYTES` bytes or `ELEMENTS` elements.
 const BYTES: usize = 32 << 10;
 const ELEMENTS: usize = 1_000;
 
@@ -21,7 +21,7 @@ pub(super) fn is_large(value: &Value) -> bool {
     }
 }
 
-/// The keys with large values, each with the number of its last write.
+/// The keys with large values, each with the sequence number of its last write.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Large {
     keys: OrdMap<Bytes, u64>,
@@ -29,7 +29,8 @@ pub(super) struct Large {
 }
 
 impl Large {
-    /// Notes a write, or that a key is gone: whether its value was large, and is now.
+    /// Records a write or deletion of `key`; `was` and `is` say whether its value was large before
+    /// and after.
     pub fn note(&mut self, key: &[u8], was: bool, is: bool) {
         if !was && !is {
             return;
@@ -42,15 +43,15 @@ impl Large {
         }
     }
 
-    /// What is left once all keys are gone.
+    /// Returns an empty index that keeps the write counter.
     pub fn without_keys(&self) -> Large {
         Large { keys: OrdMap::new(), writes: self.writes }
     }
 }
 
 impl Keyspace {
-    /// How many bytes the large values take, about, that were written after an earlier state of
-    /// these keys. Of a collection, a write makes at most `write_bytes` anew.
+    /// Estimates the bytes of large values written since the snapshot `earlier`. Each write to a
+    /// collection is assumed to copy at most `write_bytes`.
     pub fn large_bytes_since(&self, earlier: &Keyspace, write_bytes: u64) -> u64 {
         let writes = self.marked.large.writes.saturating_sub(earlier.marked.large.writes);
         let is_new =

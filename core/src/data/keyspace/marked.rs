@@ -1,5 +1,4 @@
-//! Values that somebody looks for without their keys: the large ones, and hashes of which fields
-//! expire.
+//! Secondary indexes of the keyspace: large values, and hashes with expiring fields.
 
 use bytes::Bytes;
 use imbl::OrdSet;
@@ -9,16 +8,16 @@ use super::{Expiry, Keyspace};
 use crate::data::Value;
 use crate::words::Time;
 
-/// What is noted of a value.
+/// The properties of a value that the secondary indexes track.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Mark {
     is_large: bool,
-    /// When the first of its fields expires.
+    /// The earliest field expiry, for a hash.
     due: Option<Expiry>,
 }
 
 impl Mark {
-    /// That of no value.
+    /// The properties of a missing value.
     pub const NONE: Mark = Mark { is_large: false, due: None };
 
     pub fn of(value: &Value) -> Mark {
@@ -33,12 +32,12 @@ impl Mark {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Marked {
     pub large: Large,
-    /// The hashes of which fields expire, by the first moment at which one does.
+    /// The hashes with expiring fields, ordered by their earliest field expiry.
     timed: OrdSet<(Expiry, Bytes)>,
 }
 
 impl Marked {
-    /// Notes what was known of a key's value, and is now.
+    /// Updates the indexes after the value of `key` changed from `before` to `after`.
     pub fn note(&mut self, key: &[u8], before: Mark, after: Mark) {
         self.large.note(key, before.is_large, after.is_large);
         if before.due == after.due {
@@ -53,14 +52,14 @@ impl Marked {
         }
     }
 
-    /// What is left once all keys are gone.
+    /// Returns empty indexes, for a flushed keyspace.
     pub fn without_keys(&self) -> Marked {
         Marked { large: self.large.without_keys(), timed: OrdSet::new() }
     }
 }
 
 impl Keyspace {
-    /// The hash of which a field has expired longest ago, if one has.
+    /// Returns the key of the hash with the earliest expired field, if any field is expired.
     pub fn hash_with_due_fields(&self, now: Time) -> Option<&Bytes> {
         let (due, key) = self.marked.timed.get_min()?;
         due.is_past(now).then_some(key)

@@ -1,24 +1,25 @@
-//! When a key was last used, or how often: by this a server that runs out of memory chooses.
+//! LRU and LFU access tracking, by which eviction chooses keys.
 //!
 //! The rule (Redis 7.0, `evict.c: estimateObjectIdleTime, LFULogIncr, LFUDecrAndReturn`, `db.c:
-//! lookupKey, updateLFU`): each key has 24 bits. Usually these are the second of its last use. With
-//! an `lfu` policy they are a minute and a counter. A use makes the counter greater by one, and the
-//! greater it is, the less often; each `lfu-decay-time` minutes without a use make it smaller by
-//! one. New keys have 5. Some commands look at a key and leave no trace.
+//! lookupKey, updateLFU`): each key has 24 bits. By default they hold the time of the last access
+//! in seconds. With an `lfu` policy they hold a time in minutes and a logarithmic counter. An
+//! access increments the counter with a probability that falls as it grows; every `lfu-decay-time`
+//! idle minutes decrement it. New keys start at 5. Some commands look up a key without counting as
+//! an access.
 
 use crate::words::{Dice, Time};
 
-/// What is remembered of the uses of one key.
+/// The 24 bits of LRU or LFU data of one key (`robj.lru`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::data) struct Used(u32);
 
-/// What a server remembers of the uses of its keys.
+/// The kind of access tracking that a server uses for its keys.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Uses {
-    /// When the last one was.
+    /// LRU: the time of the last access.
     #[default]
     Last,
-    /// How many there are.
+    /// LFU: a logarithmic access counter, with `lfu-log-factor` and `lfu-decay-time`.
     Often { log_factor: u64, decay_minutes: u64 },
 }
 
@@ -27,7 +28,7 @@ const MINUTES_MAX: u64 = (1 << 16) - 1;
 const COUNT_OF_NEW: u64 = 5;
 const COUNT_MAX: u64 = 255;
 
-/// Commands that look at keys and leave no trace.
+/// Commands whose lookups do not count as an access (`LOOKUP_NOTOUCH`).
 const UNSEEN: [&str; 12] = [
     "exists",
     "type",
@@ -44,14 +45,14 @@ const UNSEEN: [&str; 12] = [
 ];
 
 impl Uses {
-    /// Whether a command of this name uses the keys that it asks for.
+    /// Whether lookups by `command` update the LRU/LFU data.
     pub(in crate::data) fn are_made_by(command: &str) -> bool {
         !UNSEEN.contains(&command)
     }
 }
 
 impl Used {
-    /// Of a key that is made now.
+    /// Returns the data of a newly created key.
     pub fn now(uses: Uses, now: Time) -> Used {
         match uses {
             Uses::Last => Used((now.seconds() & CLOCK_MAX) as u32),
@@ -63,17 +64,17 @@ impl Used {
         Used(((minutes(now) << 8) | count.min(COUNT_MAX)) as u32)
     }
 
-    /// Of a key that another server had not used for so long.
+    /// Returns the LRU data of a key that has been idle for `seconds` (RESTORE IDLETIME).
     pub fn idle_for(seconds: u64, now: Time) -> Used {
         Used((now.seconds().saturating_sub(seconds) & CLOCK_MAX) as u32)
     }
 
-    /// Of a key that another server used so often.
+    /// Returns the LFU data of a key whose counter is `count` (RESTORE FREQ).
     pub fn as_often_as(count: u64, now: Time) -> Used {
         Used::often(now, count)
     }
 
-    /// After one more use.
+    /// Returns the data after one more access.
     pub fn again(self, uses: Uses, now: Time, dice: &mut Dice) -> Used {
         let Uses::Often { log_factor, .. } = uses else { return Used::now(uses, now) };
         let count = self.count(uses, now);
@@ -81,13 +82,13 @@ impl Used {
         Used::often(now, count + u64::from(dice.below(one_of) == 0))
     }
 
-    /// For how many seconds it was not used, if that is what is remembered.
+    /// The idle time in seconds; meaningful only under LRU tracking.
     pub fn idle_s(self, now: Time) -> u64 {
         let (now, last) = (now.seconds() & CLOCK_MAX, u64::from(self.0));
         if now >= last { now - last } else { now + CLOCK_MAX - last }
     }
 
-    /// How often it was used, if that is what is remembered.
+    /// The LFU counter after decay; 0 under LRU tracking.
     pub fn count(self, uses: Uses, now: Time) -> u64 {
         let Uses::Often { decay_minutes, .. } = uses else { return 0 };
         let (now, last) = (minutes(now), u64::from(self.0) >> 8);
@@ -96,7 +97,7 @@ impl Used {
         count.saturating_sub(passed.checked_div(decay_minutes).unwrap_or(0))
     }
 
-    /// The bits as they are.
+    /// The raw 24 bits.
     pub const fn bits(self) -> u32 {
         self.0
     }

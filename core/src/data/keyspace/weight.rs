@@ -1,42 +1,44 @@
-//! What the keys of a server take of its memory.
+//! Memory accounting of the keyspace.
 //!
-//! The problem: a server with a `maxmemory` asks before each call whether it has room, and it may
-//! have a million keys. The idea: each key remembers its part of the sum, and whatever changes the
-//! key corrects both. Of a large value only some elements are looked at. A server without a limit
-//! has no sum; then it is made anew when somebody asks.
+//! A server with `maxmemory` checks its usage before every command, and may have a million keys. So
+//! each key stores its share of a running total, and every write adjusts both. Large values are
+//! estimated from a sample of their elements. A server without a limit keeps no total and computes
+//! it on demand.
 //!
-//! The rule (Redis 7.0, `object.c: getMemoryOverheadData`, `dict.c: _dictNextExp`): a table has as
-//! many places as the next power of two, and one entry for each key; so has that of the times to
-//! live. How we differ: tables have the size that their keys need now, at once.
+//! The rule (Redis 7.0, `object.c: getMemoryOverheadData`, `dict.c: _dictNextExp`): a hash table
+//! has a power-of-two number of buckets and one entry per key; so has the expires table. How we
+//! differ: tables resize immediately to fit their keys.
 
 use super::{Entry, Keyspace};
 use crate::data::object::{OBJECT_BYTES, memory_of_name, table_bytes};
 
-/// Without what ties an entry to its slot.
+/// The size of a `dictEntry`, without its slot metadata.
 const TABLE_ENTRY: u64 = 24;
-/// The piece of memory in which it lies.
+/// The allocation size of a `dictEntry`.
 const ROOM_OF_ENTRY: u64 = 32;
 
-/// Whether a keyspace keeps the sum of what it takes.
+/// Whether a keyspace keeps a running total of its memory usage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Weighs {
+    /// The total is updated on every write.
     Always,
+    /// The total is computed on demand, by visiting all keys.
     WhenAsked,
 }
 
-/// What the keys take, in bytes.
+/// The memory usage of a keyspace, in bytes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Weight {
-    /// All of it.
+    /// The total: keys, values and tables.
     pub all: u64,
-    /// The table of keys, without their names and values.
+    /// The overhead of the main hash table, without key names and values.
     pub table: u64,
-    /// The table of times to live.
+    /// The overhead of the expires table.
     pub expiries: u64,
 }
 
 impl Entry {
-    /// Corrects the sum after a change of this key.
+    /// Recomputes this entry's memory usage and adjusts the total `sum`.
     pub(super) fn weigh(&mut self, key: &[u8], sum: &mut u64) {
         let bytes = u32::try_from(self.weight(key)).unwrap_or(u32::MAX);
         *sum = *sum - u64::from(self.bytes) + u64::from(bytes);
@@ -44,14 +46,14 @@ impl Entry {
     }
 
     fn weight(&self, key: &[u8]) -> u64 {
-        /// An entry of the table lies in a piece of memory that has more room.
+        /// Padding of the table entry to its allocation size.
         const ROUNDED: usize = 8;
         (memory_of_name(key) + ROUNDED + self.value.weight()) as u64
     }
 }
 
 impl Keyspace {
-    /// Begins to keep the sum, or ends it.
+    /// Starts or stops keeping a running total of the memory usage.
     pub fn set_weighs(&mut self, weighs: Weighs) {
         match weighs {
             Weighs::WhenAsked => self.bytes = None,
@@ -70,7 +72,7 @@ impl Keyspace {
         }
     }
 
-    /// What the keys take now.
+    /// Returns the current memory usage.
     pub fn weight(&self) -> Weight {
         let weigh_all = || self.entries.iter().map(|(key, entry)| entry.weight(key)).sum();
         let bytes: u64 = self.bytes.unwrap_or_else(weigh_all);

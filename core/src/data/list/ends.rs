@@ -1,9 +1,9 @@
-//! LPUSH, RPUSH, LPOP and their kin: elements come and go at the ends of a list.
+//! LPUSH, RPUSH, LPUSHX, RPUSHX, LPOP and RPOP.
 //!
-//! The rule (Redis 7.0, `t_list.c: pushGenericCommand, popGenericCommand`): what is pushed goes in
-//! one by one, so that the last one named is the outermost. LPUSHX and RPUSHX want a list that is
-//! there. A pop with a count answers with an array, even of one; without a list, its null is that
-//! of an array too. A count of 0 takes nothing, and nobody is told.
+//! The rule (Redis 7.0, `t_list.c: pushGenericCommand, popGenericCommand`): elements are pushed one
+//! by one, so the last argument ends up outermost. LPUSHX and RPUSHX require an existing list. A
+//! pop with a count replies with an array, even of one element, or with a null array if the key is
+//! missing. A count of 0 pops nothing and is neither notified nor propagated.
 
 use bytes::Bytes;
 
@@ -82,7 +82,7 @@ fn push_if_there(call: &mut Call, end: End) -> Done {
     }
 }
 
-/// Adds elements to the list of a key, which is made if there is none; how many it has then.
+/// Pushes `elements` onto the list at `key`, creating it if needed; returns the new length.
 pub(super) fn add(
     call: &mut Call,
     key: &Bytes,
@@ -127,7 +127,8 @@ fn pop(call: &mut Call, end: End) -> Done {
     Ok(call.changed(reply, vec![key.clone()]))
 }
 
-/// Takes elements from the list of a key, if there is one; the outermost comes first.
+/// Pops up to `count` elements from the list at `key`, outermost first; `None` if the key is
+/// missing.
 pub(super) fn take(
     call: &mut Call,
     key: &Bytes,

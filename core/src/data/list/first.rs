@@ -1,10 +1,10 @@
-//! LMPOP, and BLPOP, BRPOP and BLMPOP, which wait: the first of several lists that is there.
+//! LMPOP, BLMPOP, BLPOP and BRPOP: popping from the first non-empty of several lists.
 //!
 //! The rule (Redis 7.0, `t_list.c: lmpopGenericCommand, mpopGenericCommand,
-//! blockingPopGenericCommand`): keys are looked at in their order, up to the first that is there;
-//! one that holds no list is an error. The answer begins with the key; BLPOP and BRPOP take one
-//! element, the others an array of them. Replicas get LPOP or RPOP, with as many elements as were
-//! taken where there may be several.
+//! blockingPopGenericCommand`): keys are tried in order up to the first that exists; one that is
+//! not a list is an error. The reply starts with the key; BLPOP and BRPOP return one element, the
+//! others an array. They are propagated as LPOP or RPOP, for the multi-element commands with the
+//! number actually popped.
 
 use bytes::Bytes;
 
@@ -72,14 +72,14 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// How many elements are wanted.
+/// The number of elements to pop: one (BLPOP, BRPOP) or up to a COUNT.
 #[derive(Clone, Copy)]
 enum Wanted {
     One,
     UpTo(usize),
 }
 
-/// Takes elements from the first list that is there, if there is one.
+/// Pops from the first of `keys` that exists; `None` if none does.
 fn pop_first(
     call: &mut Call,
     keys: &[Bytes],
@@ -112,7 +112,7 @@ fn pop_first(
     Ok(None)
 }
 
-/// The same, or waits for a list.
+/// Pops from the first of `keys` that exists, or blocks until `until_ms`.
 fn pop_first_or_wait(
     call: &mut Call,
     keys: &[Bytes],
@@ -143,7 +143,7 @@ fn blmpop(call: &mut Call) -> Done {
     pop_first_or_wait(call, keys, end, wanted, until_ms)
 }
 
-/// Reads `numkeys key [key ...] LEFT|RIGHT [COUNT count]`.
+/// Parses `numkeys key [key ...] LEFT|RIGHT [COUNT count]`.
 fn parse(words: &[Bytes]) -> Result<(&[Bytes], End, Wanted), Reply> {
     let (len, rest) = words.split_first().expect("the arity was checked");
     let len = count_argument(len, 1, "numkeys should be greater than 0")?;

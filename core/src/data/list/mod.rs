@@ -1,12 +1,10 @@
-//! Lists: elements in a row, that come and go at both ends.
+//! The list type.
 //!
-//! The rule (Redis 7.0, `t_list.c`, `quicklist.c`): a list is a chain of nodes, each of which holds
-//! some elements side by side, and its encoding is always `quicklist`. An empty list is none: its
-//! key goes. Places are counted from 0; those below 0 are counted from the end, where -1 is the
-//! last one.
+//! The rule (Redis 7.0, `t_list.c`, `quicklist.c`): a list is a chain of nodes that each pack
+//! several elements, and its encoding is always `quicklist`. A list that becomes empty is deleted.
+//! Indexes count from 0; negative ones count from the end, where -1 is the last element.
 //!
-//! How we differ: we keep the elements alone, and where one node ends and the next begins follows
-//! from them when somebody asks (`nodes`).
+//! How we differ: we store only the elements, and derive the node boundaries on demand.
 
 pub(in crate::data) mod ends;
 pub(in crate::data) mod first;
@@ -25,10 +23,10 @@ use crate::data::sequence::Sequence;
 use crate::data::value::Kind;
 use crate::data::{Group, KeySpec, Reply, Sizes, Spec};
 
-/// What most rows of lists have in common.
+/// The defaults for the specs of list commands.
 const LIST: Spec = Spec { keys: KeySpec::ONE, group: Group::List, ..Spec::BLANK };
 
-/// The elements of a list, first to last.
+/// A Redis list: its elements from head to tail, and its quicklist node limit.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct List(pub(in crate::data) Sequence<Bytes>, NodeLimit);
 
@@ -40,7 +38,7 @@ enum End {
 }
 
 impl End {
-    /// The end that an argument names.
+    /// Parses LEFT or RIGHT.
     fn named(word: &[u8]) -> Result<End, Reply> {
         match word.to_ascii_uppercase().as_slice() {
             b"LEFT" => Ok(End::Left),
@@ -49,7 +47,7 @@ impl End {
         }
     }
 
-    /// The event of a list that grew there.
+    /// The keyspace event for a push at this end.
     const fn pushed(self) -> &'static str {
         match self {
             End::Left => "lpush",
@@ -57,7 +55,7 @@ impl End {
         }
     }
 
-    /// The event of a list that lost something there.
+    /// The keyspace event for a pop at this end.
     const fn popped(self) -> &'static str {
         match self {
             End::Left => "lpop",
@@ -67,7 +65,7 @@ impl End {
 }
 
 impl List {
-    /// A list of these elements on a server with these settings.
+    /// Creates a list of `elements` with the node limit from `sizes`.
     pub(in crate::data) fn of(elements: Sequence<Bytes>, sizes: &Sizes) -> List {
         List(elements, NodeLimit::of(sizes))
     }
@@ -90,7 +88,7 @@ impl List {
         }
     }
 
-    /// Takes so many elements out, or all if there are fewer; the outermost comes first.
+    /// Pops up to `count` elements from `end`, outermost first.
     fn take(&mut self, count: usize, end: End) -> Vec<Bytes> {
         let count = count.min(self.len());
         let places = match end {
@@ -105,9 +103,9 @@ impl List {
         taken
     }
 
-    /// Takes the elements at these places out; the places are in order.
+    /// Removes the elements at the given indexes, which must be ascending.
     fn remove_all(&mut self, places: &[usize]) {
-        // What is shorter is done, as when a range goes.
+        // Remove a few one by one; rebuild the list for many.
         if places.len() * 8 < self.len() {
             places.iter().rev().for_each(|&place| drop(self.0.remove(place)));
             return;
@@ -118,15 +116,15 @@ impl List {
             self.0.iter().enumerate().filter(stays).map(|(_, element)| element.clone()).collect();
     }
 
-    /// The place that an index means, if there is one.
+    /// Resolves a possibly negative index; `None` if it is out of range.
     fn place(&self, index: i64) -> Option<usize> {
         let from_end = || self.len().checked_sub(usize::try_from(index.unsigned_abs()).ok()?);
         let place = if index < 0 { from_end()? } else { usize::try_from(index).ok()? };
         (place < self.len()).then_some(place)
     }
 
-    /// The places from one index to another, both included; what lies outside of the list is left
-    /// out.
+    /// Resolves the inclusive range `start..=stop` of possibly negative indexes, clamped to the
+    /// list.
     fn places(&self, start: i64, stop: i64) -> Range<usize> {
         let len = self.len() as i64;
         let place = |index: i64| if index < 0 { index + len } else { index };

@@ -1,9 +1,9 @@
-//! LMOVE, RPOPLPUSH, and the two that wait: an element goes from one list to another.
+//! LMOVE, RPOPLPUSH, BLMOVE and BRPOPLPUSH: moving an element between lists.
 //!
 //! The rule (Redis 7.0, `t_list.c: lmoveGenericCommand, blmoveGenericCommand`): the destination is
-//! made if there is none; only if there is something to move is it looked at. Both may be the same
-//! list, which then turns. What grew is told before what was taken. Replicas get the call that does
-//! the same without waiting, and from a client that has waited, the ends in small letters.
+//! created if missing, and is looked up only if there is an element to move. Source and destination
+//! may be the same list, which then rotates. The push event precedes the pop event. The
+//! non-blocking equivalent is propagated, with the ends in lowercase if the client was blocked.
 
 use std::slice::from_ref;
 
@@ -80,15 +80,15 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// Where an element is taken from, and where it goes.
+/// The source end and the destination end of a move.
 type Ends = (End, End);
 
-/// The ends that a call names behind its keys.
+/// Parses the two LEFT or RIGHT arguments after the keys.
 fn ends(call: &Call) -> Result<Ends, Reply> {
     Ok((End::named(&call.args[3])?, End::named(&call.args[4])?))
 }
 
-/// Moves an element, if there is one.
+/// Moves one element from the source to the destination; `None` if the source is missing.
 fn shift(call: &mut Call, (from, to): Ends) -> Result<Option<Outcome>, Reply> {
     let (source, destination) = (&call.args[1], &call.args[2]);
     if call.get::<List>(source)?.is_none() {
@@ -129,7 +129,7 @@ fn brpoplpush(call: &mut Call) -> Done {
     shift_or_wait(call, (End::Right, End::Left), until_ms, told)
 }
 
-/// Moves an element, of which replicas are `told`, or waits for one.
+/// Moves an element and propagates `told`, or blocks on the source.
 fn shift_or_wait(call: &mut Call, ends: Ends, until_ms: Option<i64>, told: Vec<Bytes>) -> Done {
     let source = from_ref(&call.args[1]);
     let is_ready = !call.ready_keys::<List>(source).is_empty();

@@ -1,16 +1,15 @@
-//! The nodes of a list: which elements lie side by side, as DUMP, DEBUG OBJECT and MEMORY USAGE
-//! tell it.
+//! The quicklist node layout of a list, as DUMP, DEBUG OBJECT and MEMORY USAGE expose it.
 //!
 //! The rule (Redis 7.0, `quicklist.c: quicklistPushTail, _quicklistNodeAllowInsert`, `rdb.c:
-//! rdbSaveObject`): `list-max-listpack-size` says how much a node may hold. From -1 to -5 it is a
-//! number of bytes, 4 KB and twice as much with each step; 0 and above it is a number of elements,
-//! which take at most 8 KB. An element that has no room in the last node begins a new one; how much
-//! room it needs is guessed from its length. A node is a listpack; an element of 1 GB or more is a
-//! node by itself, as it is. A list goes by the setting that the server had when the list began.
+//! rdbSaveObject`): `list-max-listpack-size` limits a node. From -1 to -5 it is a size, 4 KB and
+//! doubling with each step; from 0 up it is a number of elements, within at most 8 KB. An element
+//! that does not fit in the last node starts a new one; its size is estimated from its length. A
+//! node is a listpack, but an element of 1 GB or more gets a plain node of its own. A list keeps
+//! the setting that was in effect when it was created.
 //!
-//! How we differ: nodes are always those of a list that was built from left to right. In a real one
-//! they also depend on where elements were added and taken. `list-compress-depth`, which packs the
-//! nodes in the middle of a list, changes nothing that can be seen.
+//! How we differ: the nodes are always those of a list built from left to right. In a real one they
+//! also depend on where elements were inserted and removed. `list-compress-depth`, which compresses
+//! the inner nodes, has no visible effect.
 
 use bytes::Bytes;
 
@@ -19,14 +18,14 @@ use crate::data::Sizes;
 use crate::data::dump::{encode_len, encode_string, listpack};
 use crate::data::object::{OBJECT_BYTES, SAMPLES, size_class, sum_by};
 
-/// The head of the chain, and that of a node.
+/// The sizes of a `quicklist` and, below, of a `quicklistNode`.
 const CHAIN: usize = 40;
 const NODE: usize = 40;
 
-/// The byte of a list in an RDB file.
+/// The RDB type byte of a list (`RDB_TYPE_LIST_QUICKLIST_2`).
 pub(super) const RDB_TYPE: u8 = 18;
 
-/// How much a node may hold, as the setting says it.
+/// The capacity of a quicklist node, encoded as in `list-max-listpack-size`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct NodeLimit(i64);
 
@@ -41,7 +40,7 @@ impl NodeLimit {
         NodeLimit(sizes.list_node.clamp(-5, 32_767))
     }
 
-    /// How many elements of this size a node may hold.
+    /// Returns how many elements of `bytes` bytes each fit in a node; at least 1.
     fn elements(self, bytes: usize) -> usize {
         let fitting = |room: usize| room / bytes.max(1);
         let elements = match self.0 {
@@ -62,10 +61,10 @@ impl NodeLimit {
     }
 }
 
-/// How a node is kept; the number stands before it in an RDB file.
+/// The container type of a quicklist node; the discriminant is its RDB code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Form {
-    /// One element as it is.
+    /// A single unpacked element.
     Plain = 1,
     Packed = 2,
 }
@@ -77,7 +76,7 @@ impl Form {
     }
 }
 
-/// Elements side by side.
+/// The size of one quicklist node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Node {
     form: Form,
@@ -86,7 +85,7 @@ struct Node {
 }
 
 impl Node {
-    /// A node of one element.
+    /// Returns a node that holds only `element`.
     fn of(element: &[u8]) -> Node {
         let form = Form::of(element);
         let bytes = match form {
@@ -128,7 +127,7 @@ impl List {
         }
     }
 
-    /// What DEBUG OBJECT says of the nodes (`debug.c: debugCommand`).
+    /// Returns the `ql_*` fields of DEBUG OBJECT (`debug.c: debugCommand`).
     pub(in crate::data) fn nodes_line(&self) -> String {
         let nodes = self.nodes();
         format!(
@@ -141,7 +140,7 @@ impl List {
         )
     }
 
-    /// The memory of all, as it follows from the first nodes (`object.c: objectComputeSize`).
+    /// Estimates the list's memory usage from its first nodes (`object.c: objectComputeSize`).
     pub(super) fn memory_of_nodes(&self) -> usize {
         const SAMPLES: usize = 5;
         let nodes = self.nodes();
@@ -150,7 +149,7 @@ impl List {
         OBJECT_BYTES + CHAIN + sampled * nodes.len() / samples.len().max(1)
     }
 
-    /// About the same, without looking for all nodes.
+    /// Approximates the memory usage, without computing all nodes of a long list.
     pub(super) fn about_memory(&self) -> usize {
         const FEW: usize = 512;
         if self.len() <= FEW {
@@ -167,7 +166,7 @@ mod tests {
     use super::*;
     use crate::data::value::Kind;
 
-    /// What a real server tells of the same lists.
+    /// The expected values come from a real server.
     #[test]
     fn nodes_are_those_of_a_real_list() {
         let many = || (1..=3_000).map(|n| format!("element{n}")).collect();

@@ -1,9 +1,9 @@
-//! LLEN, LINDEX, LRANGE, LSET and LTRIM: the places of a list.
+//! LLEN, LINDEX, LRANGE, LSET and LTRIM: list access by index.
 //!
 //! The rule (Redis 7.0, `t_list.c: lindexCommand, addListRangeReply, lsetCommand, ltrimCommand`): a
-//! range is drawn in to the list, and LTRIM leaves only what is in it. LRANGE and LTRIM read their
-//! numbers before they look for the key, LINDEX and LSET after it. An LTRIM that takes nothing away
-//! is an event and touches the key all the same, but replicas are not told.
+//! range is clamped to the list, and LTRIM keeps only the range. LRANGE and LTRIM parse their
+//! indexes before the key lookup, LINDEX and LSET after it. An LTRIM that removes nothing still
+//! emits its event and touches the key, but is not propagated.
 
 use super::{LIST, List};
 use crate::data::execute::{Call, Done};

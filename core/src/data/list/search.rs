@@ -1,10 +1,9 @@
-//! LPOS, LINSERT and LREM: elements that are found by what they are.
+//! LPOS, LINSERT and LREM: list access by value.
 //!
 //! The rule (Redis 7.0, `t_list.c: lposCommand, linsertCommand, lremCommand`): a list is searched
-//! from the left, or from the right if the rank of LPOS or the count of LREM is negative. LPOS
-//! leaves out as many matches as come before the one of that rank; with COUNT it answers with an
-//! array, and 0 is all of them; MAXLEN is how many elements it looks at. LREM takes out so many,
-//! and 0 is all.
+//! from the head, or from the tail if LPOS's rank or LREM's count is negative. LPOS skips the
+//! matches before the given rank. With COUNT it replies with an array, and 0 means all matches;
+//! MAXLEN limits the elements compared. LREM removes up to `count` matches, and 0 means all.
 
 use bytes::Bytes;
 
@@ -55,19 +54,19 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// Which matches are wanted, and how far to look for them.
+/// The direction and limits of a search in a list.
 #[derive(Clone, Copy)]
 struct Search {
     from: End,
     skipped: usize,
-    /// All if it is 0.
+    /// The maximum number of matches; 0 means all.
     wanted: usize,
-    /// All if it is 0.
+    /// The maximum number of elements to compare (MAXLEN); 0 means all.
     looked_at: usize,
 }
 
 impl Search {
-    /// The places of what is equal to an element, in the order in which they are found.
+    /// Returns the indexes of the elements equal to `element`, in search order.
     fn run(self, list: &List, element: &Bytes) -> Vec<usize> {
         let all = |limit: usize| if limit == 0 { usize::MAX } else { limit };
         let places = list.0.iter().enumerate();
@@ -83,7 +82,7 @@ impl Search {
     }
 }
 
-/// What LPOS answers with.
+/// The shape of the LPOS reply: one index, or an array with COUNT.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Answer {
     One,
@@ -113,13 +112,13 @@ fn parse_lpos(mut words: &[Bytes], context: &Context) -> Result<(Search, Answer)
     }
     match rank.checked_abs() {
         Some(rank) => search.skipped = usize::try_from(rank - 1).unwrap_or(usize::MAX),
-        // Redis finds no positive rank for this one, which is therefore below that of every match.
+        // Redis cannot negate `i64::MIN`, so that rank stays below the rank of every match.
         None => search.wanted = 0,
     }
     Ok((search, answer))
 }
 
-/// A number that may count from the end.
+/// Parses the rank of LPOS or the count of LREM; some versions reject `i64::MIN`.
 fn signed_argument(text: &[u8], context: &Context) -> Result<i64, Reply> {
     match integer_argument(text)? {
         i64::MIN if context.dialect().ranks_have_opposites => {

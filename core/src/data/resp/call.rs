@@ -1,12 +1,12 @@
-//! Calls on the wire: what clients send to servers, and masters to their replicas.
+//! RESP encoding and parsing of commands, from clients and in the replication stream.
 //!
-//! The rule (Redis 7.0, `networking.c: processInlineBuffer`, `processMultibulkBuffer`): a call is
-//! an array of bulk strings; what does not begin with `*` is a line of words, as people type into
-//! telnet. Lengths are spelled as integers are anywhere. An empty line and an array of no items are
-//! passed over. Wrong bytes are answered with one error and the connection is closed.
+//! The rule (Redis 7.0, `networking.c: processInlineBuffer`, `processMultibulkBuffer`): a command
+//! is an array of bulk strings; input that does not start with `*` is an inline command, as typed
+//! into telnet. Lengths must be canonical integers. Empty lines and empty arrays are skipped.
+//! Malformed input gets one error reply, and the connection is closed.
 //!
-//! Redis reads a wrong byte as soon as it comes, and so do we: a call is judged by the bytes that
-//! are there, and asked for more only when they are right so far.
+//! Like Redis, we report a malformed byte as soon as it arrives, and wait for more input only while
+//! the bytes so far are valid.
 
 use std::ops::Range;
 
@@ -17,32 +17,34 @@ use crate::data::number::parse_integer;
 use crate::data::resp::{ProtocolError, push_bulk, push_head};
 use crate::words::split_bytes;
 
-/// How long a line may be: an inline call, or a length (`PROTO_INLINE_MAX_SIZE`).
+/// The maximum length of an inline command or a length line (`PROTO_INLINE_MAX_SIZE`).
 const LINE_BYTES_MAX: usize = 64 * 1024;
-/// How many arguments a call may have.
+/// The maximum number of arguments of a command.
 const ARGS_MAX: i64 = i32::MAX as i64;
-/// From this length on an argument may be cut out of what came, instead of being copied.
+/// Arguments of at least this size may be split off the input buffer instead of copied.
 const BIG_ARG_BYTES: usize = 32 * 1024;
-/// A call that is no bigger is copied at once, and its arguments share the memory: what is kept of
-/// it keeps no more than this.
+/// A command within these limits is copied in one allocation that its arguments share; the limits
+/// bound the memory that a retained argument pins.
 const SMALL_CALL_ARGS_MAX: usize = 8;
 const SMALL_CALL_BYTES_MAX: usize = 512;
-/// What an argument takes in memory, besides its bytes.
+/// The memory overhead of one argument.
 const ARG_OVERHEAD_BYTES: usize = size_of::<Bytes>();
 
-/// How much a peer may send in one call.
+/// The size limits for a command from one peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// How long an argument may be (`proto-max-bulk-len`).
+    /// The maximum length of an argument (`proto-max-bulk-len`).
     pub arg_bytes_max: u64,
+    /// Whether the peer is authenticated.
     pub peer: Peer,
 }
 
-/// Whether it is known who sends.
+/// The authentication state of a peer, which determines its size limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Peer {
+    /// Authenticated, or no password is required.
     Known,
-    /// It has to give a password yet, and until then may send little.
+    /// Not yet authenticated: limited to 10 arguments of 16 KB each.
     Unknown,
 }
 
@@ -76,22 +78,22 @@ impl Default for Limits {
     }
 }
 
-/// A call as an array of bulk strings.
+/// Encodes a command as an array of bulk strings.
 pub fn encode_call(args: &[Bytes]) -> Bytes {
     let mut out = BytesMut::with_capacity(call_len(args) as usize);
     push_call(args, &mut out);
     out.freeze()
 }
 
-/// Appends what [`encode_call`] gives.
+/// Appends a command to `out`, encoded as by [`encode_call`].
 pub fn push_call(args: &[Bytes], out: &mut BytesMut) {
     out.reserve(call_len(args) as usize);
     push_head(out, '*', args.len());
     args.iter().for_each(|arg| push_bulk(out, arg));
 }
 
-/// Shows what [`encode_call`] gives in the pieces in which a master writes it: heads, arguments,
-/// and the ends of lines behind them.
+/// Passes the encoding of a command to `show` in the chunks in which a master writes it: headers,
+/// arguments and their CRLFs.
 pub fn each_piece(args: &[Bytes], mut show: impl FnMut(&[u8])) {
     let mut head = BytesMut::new();
     push_head(&mut head, '*', args.len());
@@ -103,31 +105,31 @@ pub fn each_piece(args: &[Bytes], mut show: impl FnMut(&[u8])) {
     }
 }
 
-/// How many bytes [`encode_call`] gives: the measure of replication offsets.
+/// Returns the encoded length of a command, by which it advances the replication offset.
 pub fn call_len(args: &[Bytes]) -> u64 {
     let head = |len: usize| 3 + len.checked_ilog10().map_or(1, |digits| u64::from(digits) + 1);
     let arg_len = |arg: &Bytes| head(arg.len()) + arg.len() as u64 + 2;
     head(args.len()) + args.iter().map(arg_len).sum::<u64>()
 }
 
-/// Reads calls from bytes that come in parts; what was read of a call is not read again.
+/// An incremental command parser; it does not re-parse the arguments already read.
 #[derive(Clone, Debug, Default)]
 pub struct CallReader {
     args: Vec<Bytes>,
-    /// How many arguments of the call are still to come.
+    /// The number of arguments still to be read.
     missing: i64,
-    /// What the arguments take in memory.
+    /// The memory used by the arguments read so far.
     held: usize,
 }
 
 impl CallReader {
-    /// How many bytes of memory the part of a call that was read takes.
+    /// The bytes of memory used by the partially read command.
     pub fn held(&self) -> usize {
         self.held
     }
 
-    /// Takes the next whole call out of what a client sent; `None` if it has not arrived in full. A
-    /// call has at least one argument, its name.
+    /// Consumes the next complete command from `input`; `None` if more bytes are needed. A command
+    /// always has at least its name.
     pub fn next(
         &mut self,
         input: &mut BytesMut,
@@ -157,7 +159,8 @@ impl CallReader {
         }
     }
 
-    /// Takes a call out of which nothing was read but its head, if it is there, right and small.
+    /// Fast path: consumes a command whose header alone has been read, if it is complete, valid and
+    /// small.
     fn take_small_call(&mut self, input: &mut BytesMut, limits: Limits) -> Option<Args> {
         let mut places: [Range<usize>; SMALL_CALL_ARGS_MAX] = Default::default();
         let places = places.get_mut(..self.missing as usize).filter(|_| self.args.is_empty())?;
@@ -197,8 +200,8 @@ impl CallReader {
         Ok(Some(std::mem::take(&mut self.args).into()))
     }
 
-    /// Takes the argument at this place; where the next one begins. The two bytes behind it are not
-    /// looked at.
+    /// Takes the argument at this byte range and returns the offset of the next one. The two bytes
+    /// after it are not checked.
     fn take_arg(&mut self, input: &mut BytesMut, place: Range<usize>) -> usize {
         let len = place.len();
         let cuts = len >= BIG_ARG_BYTES && len * 2 >= input.capacity();
@@ -215,16 +218,17 @@ impl CallReader {
     }
 }
 
-/// Takes the first whole call out of what a client sent, as [`CallReader::next`].
+/// Consumes the first complete command from `input`, like [`CallReader::next`] with the default
+/// limits.
 pub fn decode_call(input: &mut BytesMut) -> Result<Option<Vec<Bytes>>, ProtocolError> {
     let call = CallReader::default().next(input, Limits::default())?;
     Ok(call.map(|args| args.to_vec()))
 }
 
-/// A line's words and how many bytes it took, or `None` if bytes are missing.
+/// The arguments and byte length of an inline command, or `None` if it is incomplete.
 type Read = Result<Option<(Vec<Bytes>, usize)>, ProtocolError>;
 
-/// Reads a line of words. As in C, a line with a byte of zero never ends.
+/// Parses an inline command. As in C, a line that contains a NUL byte never ends.
 fn read_line(input: &[u8]) -> Read {
     let end = input.iter().position(|&byte| matches!(byte, b'\n' | 0));
     let Some(end) = end.filter(|&end| input[end] == b'\n') else {
@@ -238,7 +242,8 @@ fn read_line(input: &[u8]) -> Read {
     Ok(Some((args, end + 1)))
 }
 
-/// Where the argument lies whose length stands at `at`; all of it need not be there.
+/// Parses the bulk header at `at` and returns the argument's byte range, which may extend past the
+/// input.
 fn read_bulk_head(
     input: &[u8],
     at: usize,
@@ -255,15 +260,15 @@ fn read_bulk_head(
     Ok(Some(head.end..head.end + length))
 }
 
-/// A line with a kind and a length.
+/// A parsed header line: a type byte and a length.
 struct Head {
-    /// `None` if it is spelled wrong.
+    /// The length; `None` if it is not a valid integer.
     length: Option<i64>,
-    /// Where the line ends.
+    /// The offset just past the line.
     end: usize,
 }
 
-/// Reads the line at `at`. The byte after its carriage return is awaited, and not looked at.
+/// Parses the header line at `at`. The byte after its CR must have arrived, but is not checked.
 fn read_length(input: &[u8], at: usize, too_big: &str) -> Result<Option<Head>, ProtocolError> {
     let rest = &input[at..];
     match rest.iter().position(|&byte| byte == b'\r') {

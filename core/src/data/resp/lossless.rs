@@ -1,8 +1,8 @@
-//! Bytes and doubles in serialised replies, without loss.
+//! Lossless serde encodings for the bytes and doubles in replies.
 //!
-//! A reply travels to front ends as JSON. Most bulk strings are text, and there they should read
-//! as text; those that are not become lists of numbers. JSON has no infinity, so doubles travel as
-//! the text that Redis would send.
+//! Replies reach front ends as JSON. Most bulk strings are UTF-8 and are serialized as strings; the
+//! others become arrays of numbers. JSON has no infinity, so doubles are serialized as the text
+//! that Redis would send.
 
 pub(in crate::data) mod bytes {
     use bytes::Bytes;

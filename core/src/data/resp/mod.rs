@@ -1,11 +1,11 @@
-//! Replies on the wire.
+//! RESP2 and RESP3 encoding and decoding of replies.
 //!
-//! The rule (Redis 7.0, `networking.c: addReply...`): a client speaks RESP2 until it says HELLO 3.
-//! For a RESP2 client a map is a flat array of keys and values, a set and a push are arrays, a
-//! boolean is 1 or 0, a double, a big number and a verbatim text are bulk strings, and of nulls
-//! there are two; RESP3 has one. A double goes out with 17 digits.
+//! The rule (Redis 7.0, `networking.c: addReply...`): a client uses RESP2 until it sends HELLO 3.
+//! In RESP2 a map is a flat array of keys and values; sets and pushes are arrays; a boolean is 1 or
+//! 0; doubles, big numbers and verbatim strings are bulk strings; and there are two nulls, where
+//! RESP3 has one. A double is sent with 17 digits.
 //!
-//! Maps and sets keep the order in which they come, as Redis promises for some of them.
+//! Maps and sets keep their order, which Redis guarantees for some replies.
 
 pub(in crate::data) mod call;
 pub(in crate::data) mod lossless;
@@ -15,15 +15,17 @@ use bytes::{Buf, Bytes, BytesMut};
 use crate::data::Reply;
 use crate::data::number::{format_double, parse_integer, push_decimal};
 
-/// Which protocol a client speaks.
+/// The RESP version of a connection.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Protocol {
+    /// RESP2, the default.
     #[default]
     Resp2,
+    /// RESP3, selected by HELLO 3.
     Resp3,
 }
 
-/// Why bytes are no message. A server answers with it and closes the connection.
+/// A RESP protocol error. A server replies with it and closes the connection.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("Protocol error: {0}")]
 pub struct ProtocolError(pub(in crate::data) String);
@@ -33,13 +35,13 @@ impl ProtocolError {
         ProtocolError(text.into())
     }
 
-    /// The reply before the connection is closed.
+    /// The error reply to send before closing the connection.
     pub fn reply(&self) -> Reply {
         Reply::error(format!("ERR {self}"))
     }
 }
 
-/// Appends a reply as this protocol has it.
+/// Appends `reply` to `out`, encoded in `protocol`.
 pub fn encode_reply(reply: &Reply, protocol: Protocol, out: &mut BytesMut) {
     match protocol {
         Protocol::Resp2 => encode_resp2(reply, out),
@@ -47,7 +49,7 @@ pub fn encode_reply(reply: &Reply, protocol: Protocol, out: &mut BytesMut) {
     }
 }
 
-/// The head of a list of `len` replies that follow.
+/// Appends the header of an array of `len` elements.
 pub fn encode_array_head(len: usize, out: &mut BytesMut) {
     push_head(out, '*', len);
 }
@@ -109,7 +111,7 @@ fn encode_resp3(reply: &Reply, out: &mut BytesMut) {
     }
 }
 
-/// Pairs, each as an array of its own.
+/// Appends pairs as an array of two-element arrays.
 fn push_apart(out: &mut BytesMut, pairs: &[(Reply, Reply)], encode: fn(&Reply, &mut BytesMut)) {
     push_head(out, '*', pairs.len());
     for (one, other) in pairs {
@@ -126,7 +128,7 @@ fn push_items(out: &mut BytesMut, kind: char, items: &[Reply]) {
 
 pub(in crate::data) fn push_head(out: &mut BytesMut, kind: char, len: usize) {
     const BYTES_MAX: usize = 23;
-    // Nearly all are short, and a piece of a known length is soon written.
+    // Fast path: nearly all lengths are short, and fixed-size writes are cheap.
     if len < 10 {
         return out.extend_from_slice(&[kind as u8, b'0' + len as u8, b'\r', b'\n']);
     }
@@ -171,8 +173,8 @@ fn push_text(out: &mut BytesMut, text: &str) {
     out.extend_from_slice(text.as_bytes());
 }
 
-/// Takes the first whole reply out of what a server sent, in either protocol; `None` if it has not
-/// arrived in full.
+/// Consumes the first complete reply from `input`, in either protocol; `None` if more bytes are
+/// needed.
 pub fn decode_reply(input: &mut BytesMut) -> Result<Option<Reply>, ProtocolError> {
     let mut reader = Reader { input, at: 0 };
     let reply = reader.reply(0)?;
@@ -183,10 +185,11 @@ pub fn decode_reply(input: &mut BytesMut) -> Result<Option<Reply>, ProtocolError
     Ok(reply)
 }
 
-/// How deep lists may nest in a reply.
+/// The maximum nesting depth of a reply.
 const DEPTH_MAX: usize = 64;
 
-/// Reads replies from a buffer that stays as it is. `None` means that bytes are missing.
+/// A reply parser that does not consume its buffer. Its methods return `None` if more bytes are
+/// needed.
 struct Reader<'a> {
     input: &'a [u8],
     at: usize,
@@ -203,7 +206,7 @@ impl Reader<'_> {
         match rest {
             [] => Ok(None),
             [b'*' | b'~' | b'>' | b'%', ..] => self.list(rest[0], depth),
-            // What an attribute says of the reply is of no use here.
+            // Attributes are parsed and discarded.
             [b'|', ..] => match self.length()? {
                 Some(pairs) => match self.items(pairs.unwrap_or(0) * 2, depth)? {
                     Some(_) => self.reply(depth + 1),
@@ -249,7 +252,7 @@ impl Reader<'_> {
         Ok(Some(items))
     }
 
-    /// What stands between a kind and the end of its line.
+    /// Reads a line and returns it without its type byte and CRLF.
     fn line(&mut self) -> Option<&[u8]> {
         let rest = &self.input[self.at..];
         let end = rest.windows(2).position(|pair| pair == b"\r\n")?;
@@ -257,7 +260,7 @@ impl Reader<'_> {
         Some(&rest[1..end])
     }
 
-    /// The length after a kind: `Some(None)` for the -1 of RESP2's nulls.
+    /// Reads a length header; `Some(None)` for the -1 of RESP2's nulls.
     fn length(&mut self) -> Read<Option<u64>> {
         match self.line().map(parse_integer) {
             None => Ok(None),
@@ -267,7 +270,7 @@ impl Reader<'_> {
         }
     }
 
-    /// The bytes after their length.
+    /// Reads a length-prefixed string.
     fn bulk(&mut self) -> Read<Bytes> {
         let Some(length) = self.length()? else { return Ok(None) };
         let length = usize::try_from(length.unwrap_or(0)).unwrap_or(usize::MAX);
@@ -304,7 +307,7 @@ fn of_bulk(kind: u8, text: Bytes) -> Result<Reply, ProtocolError> {
     }
 }
 
-/// The format of a verbatim text, and the colon after it.
+/// The length of a verbatim string's format prefix, including the colon.
 const FORMAT_BYTES: usize = 4;
 
 fn of_line(kind: u8, line: &[u8]) -> Result<Reply, ProtocolError> {
@@ -324,7 +327,7 @@ fn of_line(kind: u8, line: &[u8]) -> Result<Reply, ProtocolError> {
     })
 }
 
-/// A double, or its digits if it would be written with others.
+/// Parses a double; keeps the digits as a `Decimal` if re-encoding would change them.
 fn double(digits: String) -> Option<Reply> {
     let value = digits.parse().ok()?;
     let is_usual = format_double(value) == digits;
@@ -335,7 +338,7 @@ fn text_of(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }
 
-/// A map of keys that stand before their values.
+/// Builds a map from alternating keys and values.
 fn as_map(items: Vec<Reply>) -> Reply {
     let mut items = items.into_iter();
     Reply::Map(std::iter::from_fn(|| Some((items.next()?, items.next()?))).collect())

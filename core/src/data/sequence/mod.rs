@@ -1,11 +1,10 @@
-//! Many items in a row: to be read, cut and changed at any place, and to be counted.
+//! A persistent counted B-tree: a sequence with indexed access, insertion and removal.
 //!
-//! The problem: a list grows at both ends and in its middle, a leaderboard asks for the tenth and
-//! for the rank of somebody, a set gives a member at random; and a snapshot of it all must cost
-//! nothing. The idea: a tree whose leaves hold the items side by side, in which each branch knows
-//! how many items are below each child, and the rank of the first one, so that what is sorted is
-//! found without a look at other leaves. Everything takes steps in the order of the tree's height.
-//! A copy shares all nodes; who changes one copies the nodes on the way to it.
+//! Lists grow at both ends and in the middle, sorted sets need access by rank, sets need random
+//! members, and snapshots must be O(1). The leaves hold the items. For each child, a branch stores
+//! its number of items and the rank (sort key) of the first, so a sorted sequence is searched
+//! without visiting other leaves. Operations take time proportional to the tree's height. A clone
+//! shares all nodes; a write copies the nodes on its path.
 
 pub mod named;
 mod search;
@@ -16,15 +15,15 @@ use std::sync::Arc;
 
 use way::{At, Before, Way};
 
-/// A node that grows beyond this is cut in two.
+/// A node with more entries than this is split.
 const WIDTH_MAX: usize = 32;
-/// A node that is smaller than this joins its neighbour, if both have room in one.
+/// A node with fewer entries than this is merged with a sibling, if both fit in one.
 const WIDTH_MIN: usize = WIDTH_MAX / 4;
 
-/// What can be in a sequence.
+/// An element of a `Sequence`.
 pub trait Item: Clone {
-    /// In a sequence that is sorted, no less than that of the items before it. It stays while an
-    /// item is in a sequence.
+    /// The item's sort key: non-decreasing in a sorted sequence, and constant while the item is in
+    /// it.
     fn rank(&self) -> u64 {
         0
     }
@@ -38,14 +37,14 @@ enum Node<T> {
 
 #[derive(Clone, Debug)]
 struct Child<T> {
-    /// How many items are below it.
+    /// The number of items in the subtree.
     len: usize,
-    /// The rank of the first of them.
+    /// The rank of the subtree's first item.
     first: u64,
     node: Arc<Node<T>>,
 }
 
-/// Items in order. A clone costs nothing.
+/// A persistent indexed sequence. Cloning is O(1).
 #[derive(Clone, Debug)]
 pub struct Sequence<T> {
     root: Child<T>,
@@ -67,7 +66,7 @@ impl<T: Item> Node<T> {
 }
 
 impl<T> Child<T> {
-    /// The leaf with the item at this place, and the item's place in it.
+    /// Returns the leaf that holds the item at index `at`, and the item's index in it.
     fn leaf(&self, at: usize) -> (&[T], usize) {
         let (mut child, mut way) = (self, At(at));
         loop {
@@ -88,14 +87,15 @@ impl<T: Item> Child<T> {
         Child { len, first: node.first(), node: Arc::new(node) }
     }
 
-    /// Puts an item where a way leads; what no longer fits into this node is given back.
+    /// Inserts `item` at the position that `way` finds; returns the new sibling if this node
+    /// splits.
     fn insert(&mut self, way: &mut dyn Way<T>, item: T) -> Option<Child<T>> {
         let (first, node) = (self.first, Arc::make_mut(&mut self.node));
         let rest = match node {
             Node::Leaf(items) => {
                 let at = way.item(first, items).unwrap_or_else(|at| at);
                 items.insert(at, item);
-                // Who adds at the end goes on there: the old leaf stays full.
+                // An append is likely followed by more, so leave the old leaf full.
                 let cut = if at + 1 == items.len() { WIDTH_MAX } else { WIDTH_MAX / 2 };
                 (items.len() > WIDTH_MAX).then(|| Node::Leaf(items.split_off(cut)))
             }
@@ -115,7 +115,7 @@ impl<T: Item> Child<T> {
         Some(rest)
     }
 
-    /// Takes the item out to which a way leads.
+    /// Removes the item that `way` finds.
     fn remove(&mut self, way: &mut dyn Way<T>) -> Option<T> {
         let (first, node) = (self.first, Arc::make_mut(&mut self.node));
         let item = match node {
@@ -152,7 +152,7 @@ impl<T: Item> Child<T> {
         }
     }
 
-    /// Takes up what is in the next child, which has the same height.
+    /// Merges `next`, a sibling of the same height, into this node.
     fn join(&mut self, next: Child<T>) {
         self.len += next.len;
         match (Arc::make_mut(&mut self.node), Arc::unwrap_or_clone(next.node)) {
@@ -164,8 +164,8 @@ impl<T: Item> Child<T> {
     }
 }
 
-/// Removes a child that has become empty, and joins a small one with a neighbour if both fit into
-/// one.
+/// Removes the child at an index if it is empty, or merges it with a sibling if it is small and
+/// both fit in one node.
 fn join_small<T: Item>(children: &mut Vec<Child<T>>, place: usize) {
     if children[place].len == 0 && children.len() > 1 {
         children.remove(place);
@@ -205,12 +205,12 @@ impl<T> Sequence<T> {
         self.get(self.len().checked_sub(1)?)
     }
 
-    /// All items, from either end.
+    /// Returns a double-ended iterator over all items.
     pub fn iter(&self) -> Iter<'_, T> {
         self.range(0..self.len())
     }
 
-    /// The items at these places, from either end; what is beyond the last one is left out.
+    /// Returns a double-ended iterator over a range of indexes, clamped to the length.
     pub fn range(&self, places: Range<usize>) -> Iter<'_, T> {
         let end = places.end.min(self.len());
         Iter { all: self, places: places.start.min(end)..end, front: &[], back: &[] }
@@ -218,7 +218,7 @@ impl<T> Sequence<T> {
 }
 
 impl<T: Item> Sequence<T> {
-    /// Puts an item at a place, which is at most the length; those behind it move up.
+    /// Inserts `item` at index `at`; panics if `at` exceeds the length.
     pub fn insert(&mut self, at: usize, item: T) {
         assert!(at <= self.len(), "a place is at most the length");
         self.put_by(&mut Before(at), item);
@@ -239,7 +239,7 @@ impl<T: Item> Sequence<T> {
         self.insert(0, item);
     }
 
-    /// Takes the item at a place out.
+    /// Removes and returns the item at index `at`.
     pub fn remove(&mut self, at: usize) -> Option<T> {
         self.take_by(&mut At(at))
     }
@@ -266,13 +266,13 @@ impl<T: Item> Sequence<T> {
         self.root.get_mut(&mut At(at))
     }
 
-    /// Takes the items at these places out.
+    /// Removes a range of indexes, clamped to the length.
     pub fn remove_range(&mut self, places: Range<usize>) {
         let end = places.end.min(self.len());
         if places.start >= end {
             return;
         }
-        // What is shorter is done: items go one by one, or what stays is written anew.
+        // Remove a few items one by one; rebuild the sequence for many.
         if (end - places.start) * 8 < self.len() {
             for _ in places.start..end {
                 self.remove(places.start);
@@ -314,11 +314,11 @@ impl Item for i64 {
     }
 }
 
-/// Items at places that follow each other.
+/// An iterator over a range of a `Sequence`.
 #[derive(Clone)]
 pub struct Iter<'a, T> {
     all: &'a Sequence<T>,
-    /// Those that neither end has come to, but for what is left of its leaf.
+    /// The indexes not yet loaded into `front` or `back`.
     places: Range<usize>,
     front: &'a [T],
     back: &'a [T],
@@ -382,7 +382,7 @@ mod tests {
         let (mut sequence, mut vector) = (Sequence::default(), Vec::new());
         for round in 0..30_000_i64 {
             let at = dice.below(vector.len() as u64 + 1) as usize;
-            // It grows, shrinks, and grows again.
+            // The sequence grows, shrinks and grows again.
             let grows = if (round / 8_000) % 2 == 0 { 7 } else { 3 };
             if dice.below(10) < grows {
                 sequence.insert(at, round);

@@ -1,5 +1,5 @@
-//! Things with names, in the order in which scans go through a table: that of the digests of their
-//! names.
+//! A hash table on top of `Sequence`: named entries in scan order, which is the order of their
+//! names' digests.
 
 use std::cmp::Ordering;
 
@@ -8,20 +8,19 @@ use bytes::Bytes;
 use super::{Item, Sequence};
 use crate::words::Digest;
 
-/// A name and what belongs to it. The digest is made once, and so names are found without a look at
-/// their bytes.
+/// A name with its value. The name's digest is cached, so lookups rarely compare the name's bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Named<T> {
     sign: Sign,
     entry: (Bytes, T),
 }
 
-/// What tells a name from others. A digest takes in eight bytes at a time, and each step can be
-/// undone. So two names of one length, up to [`Sign::EXACT_BYTES`], are equal if their signs are.
+/// The fingerprint of a name. The digest consumes eight bytes per step and each step is invertible,
+/// so two names of equal length up to [`Sign::EXACT_BYTES`] are equal if their fingerprints are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Sign {
     digest: u64,
-    /// The first eight bytes, if there are so many.
+    /// The first eight bytes of the name; zeros if it is shorter.
     head: [u8; 8],
 }
 
@@ -48,7 +47,7 @@ impl<T> Named<T> {
         &self.entry.0
     }
 
-    /// The name with what belongs to it.
+    /// The name and its value.
     pub fn entry(&self) -> &(Bytes, T) {
         &self.entry
     }
@@ -57,13 +56,13 @@ impl<T> Named<T> {
         self.entry
     }
 
-    /// The name stays; what belongs to it may change.
+    /// The name and a mutable reference to its value.
     pub fn entry_mut(&mut self) -> (&Bytes, &mut T) {
         let (name, thing) = &mut self.entry;
         (name, thing)
     }
 
-    /// How it stands to a name with this sign.
+    /// Compares this entry with `name`, whose fingerprint is `sign`, in scan order.
     fn order(&self, sign: Sign, name: &[u8]) -> Ordering {
         self.sign.digest.cmp(&sign.digest).then_with(|| {
             let is_short = name.len() == self.name().len() && name.len() <= Sign::EXACT_BYTES;
@@ -78,19 +77,20 @@ impl<T: Clone> Item for Named<T> {
     }
 }
 
-/// Puts things in the order of a table.
+/// Sorts entries into scan order.
 pub fn sort<T: Clone>(things: &mut [Named<T>]) {
     things.sort_by(|one, other| one.order(other.sign, other.name()));
 }
 
 impl<T> Sequence<Named<T>> {
-    /// What has a name in a table.
+    /// Looks up `name` in a sequence in scan order.
     pub fn named(&self, name: &[u8]) -> Option<&Named<T>> {
         let sign = Sign::of(name);
         self.find_rank(sign.digest, |known| known.order(sign, name))
     }
 
-    /// Where a name is if the names are in no order; or else how many there are.
+    /// Searches an unsorted sequence linearly for `name`; returns its index, or the length as the
+    /// error.
     pub fn find_anywhere(&self, name: &[u8]) -> Result<usize, usize> {
         let sign = Sign::of(name);
         self.iter().position(|known| known.order(sign, name).is_eq()).ok_or(self.len())
@@ -98,19 +98,19 @@ impl<T> Sequence<Named<T>> {
 }
 
 impl<T: Clone> Sequence<Named<T>> {
-    /// What has a name in a table, to be changed.
+    /// Looks up `name` mutably in a sequence in scan order.
     pub fn named_mut(&mut self, name: &[u8]) -> Option<&mut Named<T>> {
         let sign = Sign::of(name);
         self.find_rank_mut(sign.digest, |known| known.order(sign, name))
     }
 
-    /// Takes what has a name out of a table.
+    /// Removes `name` from a sequence in scan order.
     pub fn take(&mut self, name: &[u8]) -> Option<Named<T>> {
         let sign = Sign::of(name);
         self.take_rank(sign.digest, |known| known.order(sign, name))
     }
 
-    /// Puts what has a new name into a table.
+    /// Inserts an entry into a sequence in scan order; its name must be new.
     pub fn put(&mut self, named: Named<T>) {
         let (sign, name) = (named.sign, named.name().clone());
         self.put_rank(named, |known| known.order(sign, &name));
@@ -121,7 +121,7 @@ impl<T: Clone> Sequence<Named<T>> {
 mod tests {
     use super::*;
 
-    /// What the digest of a name of this length is after these bytes of it.
+    /// Returns the digest state of a name of `len` bytes after consuming `words`.
     fn state(len: usize, words: &[[u8; 8]]) -> u64 {
         let step =
             |state: u64, word: u64| (state ^ word).wrapping_mul(0x100_0000_01b3).rotate_left(29);
@@ -136,7 +136,7 @@ mod tests {
             [&[*b"the same", *b"one name"], &[*b"the same", *b"another "]],
         ];
         for pair in pairs {
-            // The last word takes back all that came before it.
+            // The last word cancels the digest state, so both names collide.
             let [one, other] = pair.map(|words| {
                 let last = state(8 * words.len() + 8, words).to_le_bytes();
                 Bytes::from([words.concat(), last.to_vec()].concat())

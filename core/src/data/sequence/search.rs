@@ -1,4 +1,4 @@
-//! Finding something in a sequence that is sorted.
+//! Searching a sorted `Sequence`.
 
 use std::cmp::Ordering;
 
@@ -6,8 +6,8 @@ use super::way::{To, Way};
 use super::{Child, Item, Node, Sequence};
 
 impl<T> Sequence<T> {
-    /// In a sequence that is sorted, where the item is of which `compare` says `Equal`, or else
-    /// would have to be; `compare` says how an item stands to what is looked for.
+    /// Binary-searches a sorted sequence, like `slice::binary_search_by`: returns the index of the
+    /// match, or the insertion point as the error.
     pub fn search(&self, mut compare: impl FnMut(&T) -> Ordering) -> Result<usize, usize> {
         let (mut child, mut before) = (&self.root, 0);
         loop {
@@ -24,7 +24,8 @@ impl<T> Sequence<T> {
         }
     }
 
-    /// The same of an item with a rank. It is faster, most of all if ranks lie evenly.
+    /// Like `search`, but guided by the target's `rank`, which is faster, especially for evenly
+    /// distributed ranks.
     pub fn search_rank(
         &self,
         rank: u64,
@@ -43,7 +44,8 @@ impl<T> Sequence<T> {
         }
     }
 
-    /// The item with a rank of which `compare` says `Equal`. Where it is takes longer to know.
+    /// Returns the item with `rank` for which `compare` returns `Equal`, without the cost of
+    /// computing its index.
     pub fn find_rank(&self, rank: u64, compare: impl FnMut(&T) -> Ordering) -> Option<&T> {
         let (mut child, mut way) = (&self.root, To::new(rank, compare));
         loop {
@@ -56,7 +58,7 @@ impl<T> Sequence<T> {
 }
 
 impl<T: Item> Sequence<T> {
-    /// The same, to change what does not decide where it is.
+    /// Returns the matching item mutably; the caller must not change its sort order.
     pub fn find_rank_mut(
         &mut self,
         rank: u64,
@@ -65,18 +67,18 @@ impl<T: Item> Sequence<T> {
         self.root.get_mut(&mut To::new(rank, compare))
     }
 
-    /// Takes the item out with a rank of which `compare` says `Equal`.
+    /// Removes the item with `rank` for which `compare` returns `Equal`.
     pub fn take_rank(&mut self, rank: u64, compare: impl FnMut(&T) -> Ordering) -> Option<T> {
         self.take_by(&mut To::new(rank, compare))
     }
 
-    /// Puts an item where it belongs; `compare` says how others stand to it.
+    /// Inserts `item` in sorted position; `compare` orders an existing item relative to it.
     pub fn put_rank(&mut self, item: T, compare: impl FnMut(&T) -> Ordering) {
         self.put_by(&mut To::new(item.rank(), compare), item);
     }
 }
 
-/// What was found behind so many other items.
+/// Offsets a search result by the `before` items that precede its leaf.
 fn at(before: usize, found: Result<usize, usize>) -> Result<usize, usize> {
     found.map(|at| before + at).map_err(|at| before + at)
 }
@@ -93,7 +95,7 @@ mod tests {
         let (mut sequence, mut sorted) = (Sequence::default(), std::collections::BTreeSet::new());
         for round in 0..30_000_u64 {
             let item = dice.below(5_000) as i64 - 2_500;
-            // It grows, shrinks, and grows again.
+            // The sequence grows, shrinks and grows again.
             let grows = if (round / 8_000) % 2 == 0 { 7 } else { 3 };
             let compare = |known: &i64| known.cmp(&item);
             let found = sequence.search_rank(item.rank(), compare);

@@ -1,20 +1,20 @@
-//! Ways down a sequence: to a place, to the gap before it, or to what is looked for in a sequence
-//! that is sorted.
+//! Strategies for descending a `Sequence`: by index, to an insertion point, or by search key.
 
 use std::cmp::Ordering;
 
 use super::Child;
 
-/// Says at each node how to go on.
+/// A strategy that chooses the next step at each node while descending the tree.
 pub(super) trait Way<T> {
-    /// The child below which the item is, or belongs.
+    /// Returns the index of the child that holds, or should hold, the target.
     fn child(&mut self, children: &[Child<T>]) -> usize;
 
-    /// Where the item is in its leaf, whose first item has the rank `first`; or where it belongs.
+    /// Returns the target's index in a leaf, or its insertion point as the error. `first` is the
+    /// rank of the leaf's first item.
     fn item(&mut self, first: u64, items: &[T]) -> Result<usize, usize>;
 }
 
-/// To the item at a place.
+/// Locates the item at an index.
 pub(super) struct At(pub usize);
 
 impl<T> Way<T> for At {
@@ -29,12 +29,12 @@ impl<T> Way<T> for At {
     }
 }
 
-/// To the gap before a place.
+/// Locates the insertion point before an index.
 pub(super) struct Before(pub usize);
 
 impl<T> Way<T> for Before {
     fn child(&mut self, children: &[Child<T>]) -> usize {
-        // What comes between two children goes to the first of them.
+        // An insertion between two children goes to the left one.
         let Some(last) = self.0.checked_sub(1) else { return 0 };
         let (place, below) = locate(children, last);
         self.0 = below + 1;
@@ -46,7 +46,7 @@ impl<T> Way<T> for Before {
     }
 }
 
-/// The child below which the item at a place is, or the last one; and the item's place there.
+/// Returns the child that holds index `at`, or else the last child, and the index within it.
 fn locate<T>(children: &[Child<T>], mut at: usize) -> (usize, usize) {
     let last = children.len() - 1;
     for (place, child) in children[..last].iter().enumerate() {
@@ -58,10 +58,10 @@ fn locate<T>(children: &[Child<T>], mut at: usize) -> (usize, usize) {
     (last, at)
 }
 
-/// To an item of which its rank is known, and how others stand to it.
+/// Locates an item by its rank and a comparison function.
 pub(super) struct To<C> {
     rank: u64,
-    /// No item below here has a greater rank.
+    /// An upper bound on the ranks in the current subtree.
     end: u64,
     compare: C,
 }
@@ -73,7 +73,7 @@ impl<C> To<C> {
 }
 
 impl<T, C: FnMut(&T) -> Ordering> Way<T> for To<C> {
-    /// The last child that does not begin behind what is looked for, or the first.
+    /// Returns the last child that does not start after the target, or else the first.
     fn child(&mut self, children: &[Child<T>]) -> usize {
         let near = self.near(children[0].first, children.len());
         let found = search_near(children, near, |child| {
@@ -90,15 +90,15 @@ impl<T, C: FnMut(&T) -> Ordering> Way<T> for To<C> {
 }
 
 impl<C> To<C> {
-    /// Where it should be among so many that begin with this rank: mostly, ranks lie evenly.
+    /// Interpolates the target's index among `len` entries starting at rank `first`, assuming
+    /// evenly distributed ranks.
     fn near(&self, first: u64, len: usize) -> usize {
         let (way, whole) = (self.rank.saturating_sub(first), self.end.saturating_sub(first));
         (way as f64 / (whole as f64 + 1.0) * len as f64) as usize
     }
 }
 
-/// A search among sorted items that begins where one is likely, and goes from there in steps that
-/// grow.
+/// Searches sorted `items` by galloping outwards from the guess `near`.
 fn search_near<T>(
     items: &[T],
     near: usize,

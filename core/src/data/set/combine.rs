@@ -1,9 +1,9 @@
-//! What several sets have together: SUNION, SINTER, SDIFF, SINTERCARD, and the three that store it.
+//! Set algebra: SUNION, SINTER, SDIFF, their STORE variants, and SINTERCARD.
 //!
-//! The rule (Redis 7.0, `t_set.c: sinterGenericCommand, sunionDiffGenericCommand`): a set that is
-//! not there is empty. What is stored takes the place of whatever was there; if it is empty, the
-//! key goes. The members of the smallest set are those that are looked for in all the others, and
-//! SINTERCARD stops at its limit.
+//! The rule (Redis 7.0, `t_set.c: sinterGenericCommand, sunionDiffGenericCommand`): a missing key
+//! is an empty set. A stored result overwrites the destination; an empty one deletes it. An
+//! intersection looks up the members of the smallest set in all others, and SINTERCARD stops at its
+//! limit.
 
 use bytes::Bytes;
 
@@ -15,7 +15,7 @@ use crate::data::string::WRITE_GROW;
 use crate::data::value::Held;
 use crate::data::{Classes, Flags, KeyRule, KeySpec, KeyUse, Reply, Row, Sizes, Spec};
 
-/// What the commands that show it have in common.
+/// The defaults for the specs of commands that return the result.
 const SHOWS: Spec = Spec {
     arity: -2,
     flags: Flags::READONLY,
@@ -26,7 +26,7 @@ const SHOWS: Spec = Spec {
     ..SET
 };
 
-/// What the commands that store it have in common.
+/// The defaults for the specs of commands that store the result.
 const STORES: Spec = Spec {
     arity: -3,
     flags: WRITE_GROW.with(Flags::READS_OTHERS),
@@ -102,7 +102,7 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// Makes one set of several.
+/// A set operation: union, intersection or difference.
 type Combine = fn(Vec<Set>, &Sizes) -> Set;
 
 const NOT_NONE: &str = "a call names at least one set";
@@ -115,7 +115,7 @@ fn intersection(mut sets: Vec<Set>, sizes: &Sizes) -> Set {
     Set::of(common(&mut sets), sizes)
 }
 
-/// The members that are in all sets.
+/// Iterates over the members that are in all `sets`.
 fn common(sets: &mut [Set]) -> impl Iterator<Item = Bytes> {
     sets.sort_by_key(Set::len);
     let (smallest, others) = sets.split_first().expect(NOT_NONE);
@@ -153,7 +153,7 @@ fn store(call: &mut Call, combine: Combine, event: &'static str) -> Done {
     Ok(call.changed(reply, vec![destination.clone()]))
 }
 
-/// A limit of 0 is none.
+/// SINTERCARD. `LIMIT 0` means no limit.
 fn sintercard(call: &mut Call) -> Done {
     let args = &call.args[2..];
     let count = count_argument(&call.args[1], 1, "numkeys should be greater than 0")?;

@@ -1,15 +1,14 @@
-//! Integers in a row, from the least to the greatest.
+//! The intset encoding: a sorted array of integers.
 //!
-//! The rule (Redis 7.0, `intset.c: intsetAdd, intsetUpgradeAndAdd, intsetRemove`): each of them
-//! takes 2, 4 or 8 bytes, as many as the widest one needs. If that one goes, the others stay as
-//! wide as they are.
+//! The rule (Redis 7.0, `intset.c: intsetAdd, intsetUpgradeAndAdd, intsetRemove`): every integer
+//! takes 2, 4 or 8 bytes, as the widest one requires. Removing that one does not narrow the others.
 
 use crate::data::sequence::{Item, Sequence};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Integers {
     sorted: Sequence<i64>,
-    /// How many bytes each one takes.
+    /// The bytes per integer.
     width: u8,
 }
 
@@ -24,7 +23,7 @@ impl Integers {
         &self.sorted
     }
 
-    /// Where an integer is, or would have to be.
+    /// Returns the index of `integer`, or its insertion point as the error.
     fn place(&self, integer: i64) -> Result<usize, usize> {
         self.sorted.search_rank(integer.rank(), |known| known.cmp(&integer))
     }
@@ -33,7 +32,7 @@ impl Integers {
         self.place(integer).is_ok()
     }
 
-    /// Adds an integer; whether it is new.
+    /// Adds an integer; returns whether it is new.
     pub fn add(&mut self, integer: i64) -> bool {
         let Err(place) = self.place(integer) else { return false };
         self.sorted.insert(place, integer);
@@ -41,12 +40,12 @@ impl Integers {
         true
     }
 
-    /// Takes an integer out; whether it was there.
+    /// Removes an integer; returns whether it was present.
     pub fn remove(&mut self, integer: i64) -> bool {
         self.place(integer).is_ok_and(|place| self.sorted.remove(place).is_some())
     }
 
-    /// The row as a real server keeps it: its width, its length, and the integers.
+    /// Serializes the intset in Redis's layout: the width, the length and the integers.
     pub fn packed(&self) -> Vec<u8> {
         let mut bytes = u32::from(self.width).to_le_bytes().to_vec();
         bytes.extend((self.sorted.len() as u32).to_le_bytes());

@@ -1,10 +1,9 @@
-//! The members of one set: SADD, SREM, SISMEMBER, SMISMEMBER, SCARD, SMEMBERS, SSCAN; and SMOVE
-//! from one to another.
+//! SADD, SREM, SMOVE, SISMEMBER, SMISMEMBER, SCARD, SMEMBERS and SSCAN.
 //!
-//! The rule (Redis 7.0, `t_set.c: saddCommand, sremCommand, smoveCommand`): a set that is not there
-//! has no members, and one that has none left goes. Replicas are told of a call that changed
-//! something, as it was made. SMOVE from a set to itself changes nothing, and what the destination
-//! holds matters only if there is a source.
+//! The rule (Redis 7.0, `t_set.c: saddCommand, sremCommand, smoveCommand`): a missing key is an
+//! empty set, and a set that becomes empty is deleted. A command that changed something is
+//! propagated verbatim. SMOVE from a set to itself changes nothing, and the destination's type is
+//! checked only if the source exists.
 
 use bytes::Bytes;
 
@@ -113,7 +112,7 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// All members, as the answer to a call.
+/// Returns all members as a set reply.
 pub(super) fn members_reply(set: &Set) -> Reply {
     Reply::Set(set.iter().map(Reply::Bulk).collect())
 }
@@ -134,7 +133,8 @@ fn srem(call: &mut Call) -> Done {
     answer_with_count(call, removed.unwrap_or(0), "srem")
 }
 
-/// Answers with how many members came or went, and says so if any did.
+/// Replies with the number of members added or removed; if it is not 0, emits `event` and
+/// propagates the command.
 fn answer_with_count(call: &mut Call, count: usize, event: &'static str) -> Done {
     let (key, reply) = (&call.args[1], Reply::Integer(count as i64));
     if count == 0 {

@@ -1,11 +1,10 @@
-//! Sets: members without an order of their own.
+//! The set type.
 //!
-//! The rule (Redis 7.0, `t_set.c: setTypeAdd`, `intset.c`): a set of integers is kept as a sorted
-//! row of them (`intset`) as long as they are few; as soon as it has another member, or one too
-//! many, it becomes a `hashtable`, and stays one.
+//! The rule (Redis 7.0, `t_set.c: setTypeAdd`, `intset.c`): a small set of integers is a sorted
+//! array (`intset`). A non-integer member, or too many members, converts it to a `hashtable` for
+//! good.
 //!
-//! How we differ: a real hash table has an order that changes from process to process; ours is the
-//! same everywhere.
+//! How we differ: the order of a real hash table varies between processes; ours is deterministic.
 
 pub(in crate::data) mod combine;
 mod integers;
@@ -25,20 +24,20 @@ use crate::data::value::Kind;
 use crate::data::{Group, KeySpec, Sizes, Spec};
 use integers::Integers;
 
-/// What most rows of sets have in common.
+/// The defaults for the specs of set commands.
 const SET: Spec = Spec { keys: KeySpec::ONE, group: Group::Set, ..Spec::BLANK };
 
 const RDB_TABLE: u8 = 2;
 const RDB_INTEGERS: u8 = 11;
 
-/// The members of a set.
+/// A Redis set.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Set(Form);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Form {
     Integers(Integers),
-    /// In the order in which scans go through a table.
+    /// A hash table, in scan order.
     Table(Sequence<Named<()>>),
 }
 
@@ -49,7 +48,7 @@ impl Default for Form {
 }
 
 impl Set {
-    /// The set of these members, which may come more than once.
+    /// Builds a set from `members`, which may contain duplicates.
     fn of(members: impl Iterator<Item = Bytes>, sizes: &Sizes) -> Set {
         let mut set = Set::default();
         for member in members {
@@ -74,7 +73,7 @@ impl Set {
         }
     }
 
-    /// Adds a member; whether it is new.
+    /// Adds a member; returns whether it is new.
     pub fn add(&mut self, member: &Bytes, sizes: &Sizes) -> bool {
         match (&mut self.0, parse_integer(member)) {
             (Form::Integers(integers), Some(integer)) => {
@@ -104,7 +103,7 @@ impl Set {
         self.0 = Form::Table(members.into_iter().collect());
     }
 
-    /// Takes a member out; whether it was there.
+    /// Removes a member; returns whether it was present.
     pub fn remove(&mut self, member: &[u8]) -> bool {
         match &mut self.0 {
             Form::Integers(integers) => {
@@ -114,7 +113,7 @@ impl Set {
         }
     }
 
-    /// The member at a place; there are as many places as members.
+    /// Returns the member at an index in iteration order.
     pub fn at(&self, place: usize) -> Option<Bytes> {
         match &self.0 {
             Form::Integers(integers) => integers.sorted().get(place).map(text_of),
@@ -122,7 +121,7 @@ impl Set {
         }
     }
 
-    /// All members: integers from the least to the greatest, those of a table in its order.
+    /// Iterates over the members: ascending for an intset, in scan order for a hash table.
     pub fn iter(&self) -> impl Iterator<Item = Bytes> + '_ {
         let (integers, table) = match &self.0 {
             Form::Integers(integers) => (Some(integers.sorted().iter().map(text_of)), None),
@@ -131,7 +130,7 @@ impl Set {
         integers.into_iter().flatten().chain(table.into_iter().flatten())
     }
 
-    /// The members of a page of a scan, and the next cursor; integers are one page.
+    /// Returns one SSCAN page and the next cursor; an intset is a single page.
     fn page(&self, cursor: u64, count: usize) -> (Vec<Bytes>, u64) {
         match &self.0 {
             Form::Integers(_) => (self.iter().collect(), 0),
@@ -200,7 +199,7 @@ impl Kind for Set {
 
 impl Set {
     fn memory_by(&self, samples: usize) -> usize {
-        /// The head of a hash table, and an entry of it.
+        /// The sizes of a `dict` and, below, of a `dictEntry`.
         const TABLE: usize = 56;
         const ENTRY: usize = 24;
         match &self.0 {

@@ -1,16 +1,15 @@
-//! Members at random: SRANDMEMBER, and SPOP, which takes them out.
+//! SRANDMEMBER and SPOP.
 //!
 //! The rule (Redis 7.0, `t_set.c: spopCommand, spopWithCountCommand, srandmemberCommand`): without
-//! a count it is one member, or null. With one it is so many different members, or all of them if
-//! there are no more; SRANDMEMBER with a negative count draws as often as it says, and a member may
-//! come again. Replicas would draw others: they get an SREM for each member that SPOP took, or a
-//! DEL if a count took them all.
+//! a count the reply is one member, or null. With a count it is up to that many distinct members;
+//! SRANDMEMBER with a negative count samples with replacement. A replica would pick other members,
+//! so SPOP is propagated as one SREM per member, or as DEL if its count took them all.
 //!
-//! If only few members are left, a real server makes a new set of them, which is an `intset` again
-//! if it can be one.
+//! If SPOP leaves only a few members, a real server rebuilds the set from them, as an `intset` if
+//! possible.
 //!
-//! How we differ: a real server goes on drawing until its memory is full. We refuse more than
-//! [`DRAWS_MAX`] draws, with the error for a number that is out of range.
+//! How we differ: a real server samples until it runs out of memory. We reject more than
+//! [`DRAWS_MAX`] samples with the out-of-range error.
 
 use bytes::Bytes;
 
@@ -23,10 +22,10 @@ use crate::data::outcome::delete;
 use crate::data::string::WRITE_FAST;
 use crate::data::{Classes, Flags, KeyUse, Outcome, Reply, Row, Spec};
 
-/// How often one call may draw.
+/// The maximum number of samples for a negative count.
 const DRAWS_MAX: u64 = 1 << 20;
 
-/// What both have in common.
+/// The defaults for the specs of SRANDMEMBER and SPOP.
 const RANDOM: Spec =
     Spec { arity: -2, usage: "key [count]", tips: &["nondeterministic_output"], ..SET };
 
@@ -61,7 +60,7 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// A member of the set at random, if it is there.
+/// Returns a random member of the set; `None` if the key is missing.
 fn draw(call: &mut Call) -> Result<Option<Bytes>, Reply> {
     let set = call.get::<Set>(&call.args[1])?.cloned().unwrap_or_default();
     let place = call.context.dice.below(set.len() as u64);
@@ -133,7 +132,7 @@ fn spop_several(call: &mut Call, count: &[u8]) -> Done {
     Ok(Outcome { propagate, touched: vec![key.clone()], ..reply.into() })
 }
 
-/// The call that tells replicas of a member that is gone.
+/// Builds the SREM to propagate for a popped member.
 fn remove(key: &Bytes, member: &Bytes) -> Vec<Bytes> {
     vec![Bytes::from_static(b"SREM"), key.clone(), member.clone()]
 }

@@ -1,17 +1,17 @@
-//! SORT and SORT_RO: the elements of a list, a set or a sorted set in order.
+//! SORT and SORT_RO.
 //!
-//! The rule (Redis 7.0, `sort.c: sortCommandGeneric, sortCompare`): each element has a weight,
-//! which is the element itself, or with BY the value that a pattern leads to. Weights are numbers,
-//! or texts with ALPHA. No value is the number 0, and comes before all texts. Numbers that are
-//! equal go by their elements. Without anything to sort by, elements stay in their own order; but a
-//! set that is stored is sorted as texts, since replicas may have it in another one. LIMIT takes a
-//! part of the result. GET gives, for each element, the values that patterns lead to. STORE makes a
-//! list of it all, or deletes the key if that is nothing. A sorted set is a skip list from then on,
+//! The rule (Redis 7.0, `sort.c: sortCommandGeneric, sortCompare`): each element has a weight: the
+//! element itself, or with BY the value looked up by a pattern. Weights are numbers, or strings
+//! with ALPHA. A missing weight is 0, or sorts before all strings. Equal numbers are ordered by
+//! element. If sorting is disabled, elements keep their natural order; but a set that is stored is
+//! sorted as strings, since its order may differ on a replica. LIMIT selects a range of the result.
+//! GET returns, for each element, the values looked up by its patterns. STORE saves the result as a
+//! list, or deletes the key if the result is empty. A sorted set is converted to a skiplist,
 //! however small it is.
 //!
-//! How we differ: texts are compared by their bytes, as if the real server ran in the locale `C`.
-//! Elements whose weights are equal texts stay in their order; the real server moves some of them
-//! if there are more than six and LIMIT takes a part.
+//! How we differ: strings are compared bytewise, as if the real server ran in the `C` locale.
+//! Elements with equal string weights keep their order; a real server reorders some of them if
+//! there are more than six and LIMIT selects a range.
 
 mod options;
 mod pattern;
@@ -35,7 +35,7 @@ use super::{
     Value,
 };
 
-/// The keys that a pattern leads to.
+/// The key spec for the keys that BY and GET patterns read.
 const BY_PATTERN: KeyRule = KeyRule {
     does: KeyUse {
         note: Some(
@@ -60,7 +60,7 @@ const STORED: KeyRule = KeyRule {
     find: Find::Unknown,
 };
 
-/// What both commands have in common.
+/// The defaults for the specs of SORT and SORT_RO.
 const SORT: Spec = Spec {
     arity: -2,
     group: Group::Generic,
@@ -137,7 +137,7 @@ fn sort(call: &mut Call, variant: Variant) -> Done {
     Ok(Reply::Array(reply.collect()).into())
 }
 
-/// The elements at these places, in their own order.
+/// Returns the elements in a range of indexes, in their natural order.
 fn elements(value: &Value, places: std::ops::Range<usize>) -> Vec<Bytes> {
     match value {
         Value::List(list) => list.0.range(places).cloned().collect(),
@@ -147,8 +147,7 @@ fn elements(value: &Value, places: std::ops::Range<usize>) -> Vec<Bytes> {
     }
 }
 
-/// Those of the elements that are meant if they stay in their own order, or in the opposite one. A
-/// set has none.
+/// Applies LIMIT and DESC to the elements in their natural order. DESC has no effect on a set.
 fn unsorted(value: &Value, options: &Options) -> Vec<Bytes> {
     let len = match value {
         Value::List(list) => list.0.len(),
@@ -167,7 +166,7 @@ fn unsorted(value: &Value, options: &Options) -> Vec<Bytes> {
     }
 }
 
-/// What an element is sorted by.
+/// The sort key of an element.
 enum Weight {
     Number(f64),
     Text(Option<Bytes>),
@@ -179,7 +178,7 @@ impl Weight {
             (Compared::Numbers, text) => {
                 Weight::Number(text.map_or(Ok(0.0), |text| number(&text, options.numbers))?)
             }
-            // What is shown goes by what C sees of the texts, and what is stored by all bytes.
+            // Redis compares C strings for a reply, but all bytes for STORE.
             (_, Some(text)) if options.store.is_none() => {
                 Weight::Text(Some(text.slice_ref(c_text(&text, text.len()))))
             }
@@ -188,7 +187,7 @@ impl Weight {
     }
 }
 
-/// The number that a text spells, as C reads it; nothing at all is 0.
+/// Parses a numeric weight with `strtod`, restricted to the syntax `numbers`.
 fn number(text: &[u8], numbers: SortedNumbers) -> Result<f64, Reply> {
     let is_hex = text.iter().any(|byte| byte.eq_ignore_ascii_case(&b'x'));
     let is_taken = match numbers {
@@ -203,7 +202,7 @@ fn number(text: &[u8], numbers: SortedNumbers) -> Result<f64, Reply> {
     Err(Reply::error("ERR One or more scores can't be converted into double"))
 }
 
-/// How two elements stand to each other, each with its weight.
+/// Compares two elements by weight; equal numeric weights are ordered by element.
 fn order(one: &(Weight, Bytes), other: &(Weight, Bytes)) -> Ordering {
     match (&one.0, &other.0) {
         (Weight::Number(weight), Weight::Number(another)) => {
@@ -215,7 +214,7 @@ fn order(one: &(Weight, Bytes), other: &(Weight, Bytes)) -> Ordering {
     }
 }
 
-/// Those of the elements that are meant after all of them were sorted.
+/// Sorts `elements` and applies LIMIT.
 fn sorted(call: &mut Call, elements: Vec<Bytes>, options: &Options) -> Result<Vec<Bytes>, Reply> {
     let places = options.places(elements.len());
     let weigh = |element: Bytes| {
@@ -233,7 +232,7 @@ fn sorted(call: &mut Call, elements: Vec<Bytes>, options: &Options) -> Result<Ve
     Ok(weighed.drain(places).map(|(_, element)| element).collect())
 }
 
-/// Makes a list of what was found; if that is nothing, the key goes.
+/// Stores the result as a list at `key`, or deletes the key if the result is empty.
 fn store(call: &mut Call, key: &Bytes, found: Vec<Option<Bytes>>) -> Outcome {
     let reply = Reply::Integer(found.len() as i64);
     if !found.is_empty() {
@@ -252,7 +251,7 @@ fn store(call: &mut Call, key: &Bytes, found: Vec<Option<Bytes>>) -> Outcome {
 mod tests {
     use crate::data::test_server::Server;
 
-    /// Hashes with a single field: `f` is 5, `f` is 4, and `x->y` is 1.
+    /// DUMP payloads of hashes with a single field: `f` is 5, `f` is 4, and `x->y` is 1.
     const HASHES: [&str; 3] = [
         r#""\x10\x0c\x0c\x00\x00\x00\x02\x00\x81f\x02\x05\x01\xff\n\x00I\xce\x93wg6\xf0\t""#,
         r#""\x10\x0c\x0c\x00\x00\x00\x02\x00\x81f\x02\x04\x01\xff\n\x00W\x135\xec\xec\xd3\xf4<""#,

@@ -1,9 +1,9 @@
-//! What is asked of SORT, and which keys it names.
+//! Option parsing and key extraction for SORT.
 //!
-//! The rule (Redis 7.0, `sort.c: sortCommandGeneric`, `db.c: sortGetKeys`): options come in any
-//! order and number; of two that say the same thing the last one counts. But once BY had a pattern
-//! without `*`, nothing is sorted, whatever follows. A node of a cluster refuses BY with a `*`, and
-//! GET: other keys may be elsewhere.
+//! The rule (Redis 7.0, `sort.c: sortCommandGeneric`, `db.c: sortGetKeys`): options may come in any
+//! order and be repeated; the last one wins. But once BY has had a pattern without `*`, sorting
+//! stays disabled. A cluster node rejects GET, and BY with a `*`, because the other keys may be on
+//! other nodes.
 
 use std::ops::Range;
 
@@ -14,7 +14,7 @@ use crate::data::dialect::SortedNumbers;
 use crate::data::number::integer_argument;
 use crate::data::{Context, Reply, Role, Sight};
 
-/// Whether STORE is an option.
+/// SORT, which accepts STORE, or SORT_RO.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Variant {
     Writes,
@@ -28,7 +28,7 @@ pub(super) enum Direction {
     Down,
 }
 
-/// What elements are compared as.
+/// How weights are compared: numerically, as strings (ALPHA), or not at all.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Compared {
     #[default]
@@ -46,7 +46,7 @@ pub(super) struct Options<'a> {
     pub store: Option<&'a Bytes>,
     pub numbers: SortedNumbers,
     offset: i64,
-    /// Below 0 is no limit.
+    /// The LIMIT count; negative means no limit.
     count: i64,
 }
 
@@ -96,7 +96,7 @@ impl<'a> Options<'a> {
         Ok(options)
     }
 
-    /// Which places of the result are meant, if it has so many.
+    /// Returns the index range that LIMIT selects from `len` elements.
     pub fn places(&self, len: usize) -> Range<usize> {
         let within = |number: i64| usize::try_from(number).unwrap_or(usize::MAX).min(len);
         let begin = within(self.offset.max(0));
@@ -105,8 +105,9 @@ impl<'a> Options<'a> {
     }
 }
 
-/// Refuses an option that leads to other keys in a cluster, and to a user who may not read all
-/// keys. A server without a cluster has a single database. What a master has done is done again.
+/// Rejects a pattern option in cluster mode, or if the user may not read all keys. A standalone
+/// server is recognized by its single database. The cluster check is skipped for commands from the
+/// master.
 fn check_place(context: &Context, option: &str) -> Result<(), Reply> {
     let why = if context.databases != 1 && context.role != Role::Applying {
         "in Cluster mode"
@@ -118,8 +119,8 @@ fn check_place(context: &Context, option: &str) -> Result<(), Reply> {
     Err(Reply::error(format!("ERR {option} option of SORT denied {why}.")))
 }
 
-/// The key that is sorted, and the last one after STORE. What belongs to another option is passed
-/// over; but the key after STORE is looked at as if it were an option.
+/// Returns the positions of the sorted key and of the last STORE destination. Other options'
+/// arguments are skipped, but the key after STORE is also examined as an option.
 pub(super) fn places_of_keys(args: &[Bytes]) -> Vec<usize> {
     let (mut stored, mut at) = (None, 2);
     while let Some(word) = args.get(at) {
@@ -142,7 +143,7 @@ mod tests {
     use crate::data::test_server::Server;
     use crate::words::split_bytes;
 
-    /// As COMMAND GETKEYS of the real server tells them.
+    /// The expected positions come from COMMAND GETKEYS on a real server.
     #[test]
     fn the_key_that_is_stored_may_stand_anywhere() {
         for (line, places) in [

@@ -1,20 +1,20 @@
-//! Patterns that lead from an element to the value of another key.
+//! The BY and GET patterns of SORT.
 //!
-//! The rule (Redis 7.0, `sort.c: lookupKeyByPattern`): the element stands for the first `*`, and
-//! what follows `->` is the field of a hash. `#` is the element itself. A pattern without `*` leads
-//! nowhere. C sees all of these marks up to the first byte of zero.
+//! The rule (Redis 7.0, `sort.c: lookupKeyByPattern`): the element replaces the first `*`, and what
+//! follows `->` names a hash field. `#` is the element itself. A pattern without `*` yields
+//! nothing. These markers are recognized only before the first NUL byte.
 
 use bytes::Bytes;
 
 use crate::data::execute::Call;
 use crate::data::{Value, c_text};
 
-/// Where a pattern has its first star.
+/// Returns the position of the pattern's first `*`.
 pub(super) fn star(pattern: &[u8]) -> Option<usize> {
     seen_in_c(pattern).iter().position(|&byte| byte == b'*')
 }
 
-/// The value that a pattern leads to for an element: a string, or a field of a hash.
+/// Looks up the string or hash field that `pattern` names for `element`.
 pub(super) fn value_by(call: &mut Call, pattern: &[u8], element: &Bytes) -> Option<Bytes> {
     if seen_in_c(pattern) == b"#" {
         return Some(element.clone());

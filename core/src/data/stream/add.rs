@@ -1,14 +1,15 @@
-//! XADD and XTRIM: a stream grows at one end and is cut at the other.
+//! XADD and XTRIM.
 //!
 //! The rule (Redis 7.0, `t_stream.c: xaddCommand, xtrimCommand, streamParseAddOrTrimArgsOrReply`):
-//! entries are dropped until so many are left (MAXLEN), or until none has a smaller id (MINID).
-//! With `~` whole nodes are dropped only, and not more than LIMIT entries, or as many as a hundred
-//! nodes may have. What comes of that depends on the nodes of a server, and on its clock which id
-//! XADD gives with `*`. So replicas are told the id, and instead of `~` how long the stream is now,
-//! or with which id it begins.
+//! trimming drops entries until a given number remain (MAXLEN), or until none has a smaller ID
+//! (MINID). With `~` only whole nodes are dropped, and at most LIMIT entries, by default a hundred
+//! nodes' worth. That result depends on a server's node layout, and the ID generated for `*` on its
+//! clock. So the propagated command has the actual ID and, instead of `~`, the stream's resulting
+//! length or first ID.
 //!
-//! How we differ: where no count is left for `ms-*`, a real server says that the id is too small or
-//! that the entry is too large, as its last system call went; we say the first.
+//! How we differ: if `ms-*` runs out of sequence numbers, a real server reports either that the ID
+//! is too small or that the entry is too large, depending on its last system call; we report the
+//! former.
 
 use bytes::Bytes;
 
@@ -52,10 +53,10 @@ pub(super) const XTRIM: Row = Row {
     run: trim,
 };
 
-/// How a stream is to be trimmed, as far as it has been said.
+/// The trimming options parsed so far.
 #[derive(Default)]
 struct Trimming {
-    /// The bound, and its place among the arguments.
+    /// The MAXLEN or MINID threshold, and its argument index.
     bound: Option<(Bound, usize)>,
     exactness: Exactness,
     limit: Option<u64>,
@@ -65,12 +66,13 @@ struct Trimming {
 enum Exactness {
     #[default]
     Exact,
-    /// With `~`.
+    /// Approximate trimming (`~`).
     Nearly,
 }
 
 impl Trimming {
-    /// Reads the option at a place, if it is one of trimming; the place behind it.
+    /// Parses a trimming option at index `at`; returns the index after it, or `None` if there is no
+    /// such option.
     fn read(&mut self, args: &[Bytes], at: usize) -> Result<Option<usize>, Reply> {
         let [word, value, rest @ ..] = &args[at..] else { return Ok(None) };
         let read: fn(&[u8]) -> Result<Bound, Reply> = match word.to_ascii_uppercase().as_slice() {
@@ -97,7 +99,8 @@ impl Trimming {
         Ok(Some(place + 1))
     }
 
-    /// The bound, if there is one, and how far one may go; a master has settled that already.
+    /// Validates the options and returns the threshold, if any, with the trimming mode. For a
+    /// command from the master, LIMIT is ignored.
     fn settle(&self, context: &Context) -> Result<Option<(Bound, Extent)>, Reply> {
         if self.bound.is_none() && self.limit.is_some_and(|limit| limit > 0) {
             return Err(Reply::error(
@@ -122,7 +125,7 @@ impl Trimming {
         Ok(self.bound.map(|(bound, _)| (bound, extent)))
     }
 
-    /// Puts into a call that goes to replicas how far this server went.
+    /// Rewrites an approximate threshold in `call` to the exact result, for propagation.
     fn tell(&self, entries: &Entries, call: &mut [Bytes]) {
         let Some((bound, place)) = self.bound.filter(|_| self.exactness == Exactness::Nearly)
         else {
@@ -136,13 +139,13 @@ impl Trimming {
     }
 }
 
-/// Reads the number of an option.
+/// Parses the non-negative argument of `option`.
 fn not_negative(text: &[u8], option: &str) -> Result<u64, Reply> {
     u64::try_from(integer_argument(text)?)
         .map_err(|_| Reply::error(format!("ERR The {option} argument must be >= 0.")))
 }
 
-/// How many entries a hundred nodes may have.
+/// The default LIMIT: the number of entries in a hundred nodes.
 fn usual_limit(context: &Context) -> u64 {
     match context.sizes.stream_node_entries.saturating_mul(100) {
         0 => 10_000,
@@ -150,12 +153,12 @@ fn usual_limit(context: &Context) -> u64 {
     }
 }
 
-/// What XADD is told before the fields.
+/// The arguments of XADD before the fields.
 struct Head {
     trimming: Trimming,
     makes_stream: bool,
     id: NewId,
-    /// The place of the id among the arguments.
+    /// The argument index of the ID.
     at: usize,
 }
 

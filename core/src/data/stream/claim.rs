@@ -1,11 +1,11 @@
-//! XCLAIM and XAUTOCLAIM: a consumer takes over what is pending with another one.
+//! XCLAIM and XAUTOCLAIM: transferring pending entries to another consumer.
 //!
-//! The rule (Redis 7.0, `t_stream.c: xclaimCommand, xautoclaimCommand`): who does not confirm an
-//! entry may have failed; after some time another one takes it. An entry that was deleted from the
-//! stream is no longer pending then. XCLAIM names the entries; it may say when they were given out
-//! and how often, and with FORCE it makes entries pending that are not. That is how replicas
-//! follow. XAUTOCLAIM looks through a part of what is pending, and says where to go on. JUSTID
-//! answers with the ids alone, and does not count as giving out.
+//! The rule (Redis 7.0, `t_stream.c: xclaimCommand, xautoclaimCommand`): a consumer that does not
+//! acknowledge an entry may have failed, so another can claim it after an idle time. Claiming an
+//! entry that was deleted from the stream removes it from the pending entries list (PEL). XCLAIM
+//! names the entries; it can set their delivery time and count, and with FORCE creates missing PEL
+//! entries, which is how deliveries are replicated. XAUTOCLAIM scans part of the PEL and returns a
+//! cursor. JUSTID returns only the IDs and does not increment the delivery count.
 
 use bytes::Bytes;
 
@@ -50,33 +50,33 @@ pub(super) const XAUTOCLAIM: Row = Row {
     run: claim_any,
 };
 
-/// How entries change hands.
+/// The parameters and state of an XCLAIM or XAUTOCLAIM.
 struct Claim<'a> {
     consumer: &'a Bytes,
     now_ms: i64,
     min_idle_ms: i64,
-    /// When they count as given out.
+    /// The delivery time to record, in Unix milliseconds.
     given_ms: i64,
-    /// How often, if that is said.
+    /// The delivery count to record (RETRYCOUNT), if given.
     times: Option<u64>,
     force: bool,
     just_id: bool,
-    /// Whether the consumer is new.
+    /// Whether this command created the consumer.
     is_new: bool,
-    /// Whether it is noted that a consumer asks, and when it got something.
+    /// Whether this version creates the consumer up front and tracks its active time.
     is_noted: bool,
 }
 
-/// What became of an entry.
+/// The result of trying to claim one entry.
 enum Claimed {
     Taken(Reply),
-    /// It was deleted, and is no longer pending.
+    /// The entry was deleted from the stream, and has been removed from the PEL.
     Gone,
     No,
 }
 
 impl<'a> Claim<'a> {
-    /// A claim by the consumer of a call, which also says after how long.
+    /// Creates a claim from the command's consumer and `min-idle-time` arguments.
     fn new(call: &Call<'a>, command: &str) -> Result<Claim<'a>, Reply> {
         let now_ms = call.context.now_ms();
         let min_idle_ms = number(&call.args[4], "min-idle-time argument", command)?.max(0);
@@ -93,7 +93,7 @@ impl<'a> Claim<'a> {
         })
     }
 
-    /// Claims an entry, which the call writes like this.
+    /// Tries to claim the entry `id`; `written` is the ID's text to propagate.
     fn take(
         &mut self,
         (id, written): (Id, Bytes),
@@ -130,7 +130,7 @@ impl<'a> Claim<'a> {
         Claimed::Taken(if self.just_id { id.reply() } else { entry.reply() })
     }
 
-    /// Reads an option of XCLAIM; what stands behind it.
+    /// Parses one XCLAIM option and returns the remaining arguments.
     fn read_option<'b>(&mut self, words: &'b [Bytes], last: &mut Id) -> Result<&'b [Bytes], Reply> {
         let (word, behind) = words.split_first().expect("there is a word");
         let number =
@@ -163,12 +163,12 @@ impl<'a> Claim<'a> {
     }
 }
 
-/// Reads a number, whose error says what it is for.
+/// Parses an integer; the error names the argument and the command.
 fn number(text: &[u8], what: &str, command: &str) -> Result<i64, Reply> {
     parse_integer(text).ok_or_else(|| Reply::error(format!("ERR Invalid {what} for {command}")))
 }
 
-/// Checks that the group of a call is there.
+/// Returns NOGROUP unless the command's stream and group exist.
 fn check_group(call: &mut Call) -> Result<(), Reply> {
     let (key, group) = (&call.args[1], &call.args[2]);
     let stream = call.get::<Stream>(key)?;
@@ -178,7 +178,7 @@ fn check_group(call: &mut Call) -> Result<(), Reply> {
     }
 }
 
-/// Claims entries of the group of a call, which is there, as `take` says; its reply.
+/// Runs `take` on the command's group, which must exist, and builds the outcome from its reply.
 fn change_hands<'a>(
     call: &mut Call<'a>,
     mut claim: Claim<'a>,
@@ -219,7 +219,7 @@ fn claim(call: &mut Call) -> Done {
                 taken.push(reply);
             }
         }
-        // Every other call says it, too.
+        // A propagated XCLAIM already carries LASTID.
         if goes_on && told.calls.is_empty() {
             told.place(group);
         }
@@ -229,7 +229,7 @@ fn claim(call: &mut Call) -> Done {
 
 fn claim_any(call: &mut Call) -> Done {
     let args = call.args;
-    // An expired key goes, whatever else is wrong.
+    // Lazy expiry happens even if the arguments are invalid.
     call.exists(&args[1]);
     let mut claim = Claim::new(call, "XAUTOCLAIM")?;
     let start = Id::read_start(&args[5])?;
@@ -268,9 +268,9 @@ fn claim_any(call: &mut Call) -> Done {
     })
 }
 
-/// XAUTOCLAIM looks at so many times more entries than it may take.
+/// XAUTOCLAIM examines at most this many times COUNT entries.
 const TRIES: u64 = 10;
-/// The bytes that the real server takes for each entry before it begins.
+/// The bytes that a real server preallocates per entry of COUNT.
 const ID_BYTES: u64 = 16;
 
 fn read_count(text: &[u8]) -> Result<u64, Reply> {
@@ -279,7 +279,7 @@ fn read_count(text: &[u8]) -> Result<u64, Reply> {
     count.ok_or_else(|| Reply::error("ERR COUNT must be > 0"))
 }
 
-/// A process has no more room than this.
+/// Fails if the preallocation for `count` would exceed a process's address space.
 fn check_room(count: u64) -> Result<(), Reply> {
     const ROOM_BYTES: u64 = 1 << 47;
     match count * ID_BYTES < ROOM_BYTES {

@@ -1,13 +1,12 @@
-//! The entries of a stream, and what is remembered of those that are gone.
+//! The entries of a stream, and its metadata about deleted ones.
 //!
 //! The rule (Redis 7.0, `t_stream.c: streamAppendItem, streamTrim, streamDeleteItem,
-//! streamEstimateDistanceFromFirstEverEntry`): a new entry has a greater id than all before it. The
-//! stream counts the entries that were ever added, and knows the greatest id that XDEL deleted:
-//! together they tell how many entries came before one at either end, if nothing is missing
-//! between.
+//! streamEstimateDistanceFromFirstEverEntry`): a new entry's ID is greater than all earlier ones.
+//! The stream counts the entries ever added and records the greatest ID deleted by XDEL. Together
+//! they give the logical position of an entry at either end, if there are no gaps between.
 //!
-//! Somebody may set the last id back (XSETID) while entries with greater ids are marked as deleted.
-//! So ids are in order only among those that can be read, and a node is searched from its front.
+//! XSETID can move the last ID back while tombstones with greater IDs remain. So only the IDs of
+//! live entries are ordered, and a node is searched linearly.
 
 use std::sync::Arc;
 
@@ -22,49 +21,49 @@ use crate::data::{Reply, Sizes};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Entries {
     pub nodes: Sequence<Node>,
-    /// How many entries can be read.
+    /// The number of live entries.
     pub len: u64,
-    /// The id of the first of them; the least id if there is none.
+    /// The ID of the first live entry; `0-0` if there is none.
     pub first: Id,
-    /// The last id that was given.
+    /// The last generated ID.
     pub last: Id,
-    /// The greatest id that XDEL deleted.
+    /// The greatest ID deleted by XDEL.
     pub deleted: Id,
-    /// How many entries were ever added.
+    /// The number of entries ever added.
     pub added: u64,
 }
 
-/// Which id a new entry is to have.
+/// The ID argument of XADD.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum NewId {
-    /// That of the clock, or the next one.
+    /// `*`: the current time, or the successor of the last ID.
     Next,
-    /// The next one of this millisecond.
+    /// `ms-*`: the next sequence number in this millisecond.
     In(u64),
     This(Id),
 }
 
-/// Up to where entries are trimmed.
+/// The threshold for trimming a stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Bound {
-    /// So many stay.
+    /// MAXLEN: keep this many entries.
     Len(u64),
-    /// Those with a smaller id go.
+    /// MINID: drop the entries with a smaller ID.
     Id(Id),
 }
 
-/// How exactly entries are trimmed.
+/// The trimming mode: exact or approximate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Extent {
     Exact,
-    /// Only whole nodes go, and at most so many entries, if there is a limit.
+    /// `~`: drop only whole nodes, and at most `limit` entries.
     Nodes {
         limit: Option<u64>,
     },
 }
 
 impl Entries {
-    /// The entries with ids from one to another.
+    /// Iterates over the live entries in `start..=stop`.
     pub fn range(&self, start: Id, stop: Id) -> impl Iterator<Item = &Entry> {
         let nodes = self.nodes.range(self.node_of(start)..self.nodes.len());
         let all = nodes.flat_map(Node::entries);
@@ -72,7 +71,7 @@ impl Entries {
             .take_while(move |entry| entry.id <= stop)
     }
 
-    /// The same, from the last to the first.
+    /// Iterates backwards over the live entries in `start..=stop`.
     pub fn range_back(&self, start: Id, stop: Id) -> impl Iterator<Item = &Entry> {
         let nodes = self.nodes.range(0..self.node_of(stop) + 1).rev();
         let all = nodes.flat_map(|node| node.entries().rev());
@@ -80,7 +79,7 @@ impl Entries {
             .take_while(move |entry| entry.id >= start)
     }
 
-    /// The place of the node in which an entry with this id is, if there is one.
+    /// Returns the index of the node that would hold `id`.
     fn node_of(&self, id: Id) -> usize {
         let found = self.nodes.search(|node| node.id().cmp(&id));
         found.unwrap_or_else(|behind| behind.saturating_sub(1))
@@ -90,12 +89,12 @@ impl Entries {
         self.range(id, id).next()
     }
 
-    /// The greatest id of an entry that can be read.
+    /// The ID of the last live entry.
     pub fn greatest(&self) -> Option<Id> {
         self.range_back(Id::LEAST, Id::GREATEST).next().map(|entry| entry.id)
     }
 
-    /// Adds an entry of these fields and values; its id.
+    /// Appends an entry of alternating fields and values; returns its ID.
     pub fn add(
         &mut self,
         id: NewId,
@@ -118,8 +117,8 @@ impl Entries {
             return Err(Reply::error("ERR Elements are too large to be stored"));
         }
         let entry = Entry { id, texts, state: State::Live };
-        // A node without entries that can be read may begin with a greater id. It takes this one,
-        // so that nodes are always in order.
+        // A node of only tombstones may start with a greater ID. It takes this entry so that the
+        // nodes stay ordered.
         let has_room = |node: &Node| !node.is_full_for(bytes, sizes) || node.id() >= id;
         let behind = self.nodes.len();
         match self.nodes.last().is_some_and(has_room) {
@@ -147,7 +146,7 @@ impl Entries {
         }
     }
 
-    /// Deletes the entry with this id, if there is one.
+    /// Deletes the entry `id`; returns whether it existed.
     pub fn delete(&mut self, id: Id) -> bool {
         let place = self.node_of(id);
         let Some(node) = self.nodes.get_mut(place) else { return false };
@@ -165,7 +164,7 @@ impl Entries {
         true
     }
 
-    /// Drops entries from the first one on; how many.
+    /// Drops the oldest entries up to `bound`; returns how many.
     pub fn trim(&mut self, bound: Bound, extent: Extent) -> u64 {
         let mut dropped = 0;
         while let Some(node) = self.nodes.first() {
@@ -207,13 +206,13 @@ impl Entries {
         deleted
     }
 
-    /// Looks for the first entry that can be read.
+    /// Recomputes `first` from the first live entry.
     pub fn find_first(&mut self) {
         let first = self.range(Id::LEAST, Id::GREATEST).next();
         self.first = first.map_or(Id::LEAST, |entry| entry.id);
     }
 
-    /// How many entries were added up to the one with this id, if that can be told.
+    /// Returns the number of entries added up to and including `id`, if it can be determined.
     pub fn added_up_to(&self, id: Id) -> Option<u64> {
         let gone = self.added.wrapping_sub(self.len);
         if self.added == 0 {
@@ -229,7 +228,7 @@ impl Entries {
         }
     }
 
-    /// Whether XDEL has deleted something behind this id.
+    /// Whether XDEL has deleted an entry at or after `id` in a non-empty stream.
     pub fn has_gap_from(&self, id: Id) -> bool {
         self.len > 0 && self.deleted != Id::LEAST && id <= self.deleted
     }

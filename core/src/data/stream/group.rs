@@ -1,10 +1,9 @@
-//! Groups of consumers, who share the entries of a stream.
+//! Consumer groups.
 //!
 //! The rule (Redis 7.0, `t_stream.c: streamCreateNACK, streamReplyWithRange, streamDelConsumer`): a
-//! group remembers the last entry that it has given out, and each one that nobody has confirmed
-//! yet: to whom it went, when, and how often. Such an entry is pending, with the group and with
-//! exactly one of its consumers. A consumer exists from the first time on that somebody uses its
-//! name.
+//! group records its last delivered ID and, for each unacknowledged entry, the consumer, the
+//! delivery time and the delivery count. Such an entry is in the pending entries list (PEL) of the
+//! group and of exactly one consumer. A consumer is created when its name is first used.
 
 use bytes::Bytes;
 use imbl::{OrdMap, OrdSet};
@@ -13,34 +12,34 @@ use super::entries::Entries;
 use super::id::Id;
 use crate::data::Dialect;
 
-/// A group.
+/// A consumer group of a stream (`streamCG`).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Group {
-    /// The last entry that was given out.
+    /// The last delivered ID.
     pub last: Id,
-    /// How many entries of the stream come up to that one, if that is known.
+    /// `entries-read`: the number of stream entries up to `last`, if known.
     pub read: Option<i64>,
     pub pending: OrdMap<Id, Pending>,
     pub consumers: OrdMap<Bytes, Consumer>,
 }
 
-/// An entry that was given out and not confirmed.
+/// A PEL entry: a delivered but unacknowledged stream entry (`streamNACK`).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Pending {
-    /// Who has it.
+    /// The consumer that owns the entry.
     pub consumer: Bytes,
-    /// When it was given out last, in milliseconds of unix time.
+    /// The time of the last delivery, in Unix milliseconds.
     pub given_ms: i64,
-    /// How often it was given out.
+    /// The number of deliveries.
     pub times: u64,
 }
 
-/// A consumer.
+/// A consumer of a group, with its own PEL.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Consumer {
-    /// When it was there last, in milliseconds of unix time.
+    /// The time of the last attempted read or claim, in Unix milliseconds.
     pub seen_ms: i64,
-    /// When it got something last, where that is noted.
+    /// The time of the last successful read or claim, in versions that track it.
     pub active_ms: Option<i64>,
     pub pending: OrdSet<Id>,
 }
@@ -50,7 +49,7 @@ impl Group {
         Group { last, read, ..Group::default() }
     }
 
-    /// Notes that a consumer is there; whether it is a new one.
+    /// Updates the consumer's seen time, creating it if needed; returns whether it is new.
     pub fn see(&mut self, name: &Bytes, now_ms: i64) -> bool {
         if let Some(consumer) = self.consumers.get_mut(name) {
             consumer.seen_ms = now_ms;
@@ -60,14 +59,14 @@ impl Group {
         true
     }
 
-    /// Notes that a consumer gets something.
+    /// Updates the consumer's active time.
     pub fn serve(&mut self, name: &Bytes, now_ms: i64) {
         if let Some(consumer) = self.consumers.get_mut(name) {
             consumer.active_ms = Some(now_ms);
         }
     }
 
-    /// Notes that an entry is given out.
+    /// Advances the last delivered ID to `id` and updates `entries-read`.
     pub fn pass(&mut self, id: Id, entries: &Entries, dialect: &Dialect) {
         if id <= self.last {
             return;
@@ -84,7 +83,7 @@ impl Group {
         self.last = id;
     }
 
-    /// Makes an entry pending, whoever had it before.
+    /// Adds `id` to the PEL, replacing any previous owner.
     pub fn hold(&mut self, id: Id, pending: Pending) {
         self.release(id);
         if let Some(consumer) = self.consumers.get_mut(&pending.consumer) {
@@ -93,7 +92,7 @@ impl Group {
         self.pending.insert(id, pending);
     }
 
-    /// Makes an entry no longer pending; what was known of it.
+    /// Removes `id` from the PEL and returns its PEL entry.
     pub fn release(&mut self, id: Id) -> Option<Pending> {
         let pending = self.pending.remove(&id)?;
         if let Some(consumer) = self.consumers.get_mut(&pending.consumer) {
@@ -102,7 +101,7 @@ impl Group {
         Some(pending)
     }
 
-    /// Takes a consumer out, with all that is pending with it; how much that was.
+    /// Removes a consumer and its pending entries; returns how many it had.
     pub fn remove(&mut self, name: &[u8]) -> Option<usize> {
         let consumer = self.consumers.remove(name)?;
         for id in &consumer.pending {
@@ -111,7 +110,7 @@ impl Group {
         Some(consumer.pending.len())
     }
 
-    /// How many entries of the stream it has not given out yet, if that can be told.
+    /// Returns the number of entries not yet delivered to the group, if it can be determined.
     pub fn lag(&self, entries: &Entries, dialect: &Dialect) -> Option<i64> {
         let is_behind = self.last < entries.first && entries.deleted < entries.first;
         let read = match self.read {
@@ -126,12 +125,12 @@ impl Group {
     }
 }
 
-/// Whether something was deleted behind this id that counts.
+/// Whether there is a tombstone at or after `id` that this version takes into account.
 fn has_gap_from(entries: &Entries, id: Id, dialect: &Dialect) -> bool {
     entries.has_gap_from(id) && (dialect.minds_all_gaps || entries.first <= entries.deleted)
 }
 
-/// How many entries a group has read that is at this id, if that can be told.
+/// Returns `entries-read` for a group at `id`, if it can be determined.
 fn read_up_to(entries: &Entries, id: Id, dialect: &Dialect) -> Option<i64> {
     let is_before_gap = entries.len > 0 && id != Id::LEAST && id < entries.deleted;
     let is_known = !(dialect.minds_all_gaps && is_before_gap);

@@ -1,10 +1,10 @@
-//! The ids of entries: a time, and a count for those of the same millisecond.
+//! Stream IDs: a time in milliseconds and a sequence number.
 //!
-//! The rule (Redis 7.0, `t_stream.c: streamGenericParseIDOrReply, streamParseIntervalIDOrReply`,
-//! `util.c: string2ull`): an id is written `ms-seq`, in two numbers of 64 bits. Where the second is
-//! left out it is the least one, but at the end of a range the greatest. `-` and `+` are the least
-//! and the greatest id, `(` leaves the end of a range out, and `ms-*` lets XADD choose the count. A
-//! number may have zeros, blanks and a sign in front, which is read as C does.
+//! The rule (Redis 7.0, `t_stream.c: streamGenericParseIDOrReply,
+//! streamParseIntervalIDOrReply`, `util.c: string2ull`): an ID is written `ms-seq`, two 64-bit
+//! numbers. An omitted sequence number is 0, or the maximum at the end of a range. `-` and `+` are
+//! the minimum and maximum ID, `(` makes a range bound exclusive, and `ms-*` lets XADD choose the
+//! sequence number. A number may have leading zeros, whitespace and a sign, parsed as in C.
 
 use std::fmt;
 
@@ -13,24 +13,24 @@ use bytes::Bytes;
 use crate::data::number::parse_integer;
 use crate::data::{Reply, c_text};
 
-/// The id of an entry.
+/// The ID of a stream entry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Id {
     pub ms: u64,
     pub seq: u64,
 }
 
-/// What may be written for an id.
+/// The syntactic forms of an ID argument.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Written {
     Whole(Id),
-    /// Without a count.
+    /// `ms`, without a sequence number.
     Millis(u64),
-    /// With `*` for the count.
+    /// `ms-*`.
     AnyOf(u64),
-    /// `-`
+    /// `-`, the minimum ID.
     Least,
-    /// `+`
+    /// `+`, the maximum ID.
     Greatest,
 }
 
@@ -44,7 +44,7 @@ impl Id {
     pub const LEAST: Id = Id { ms: 0, seq: 0 };
     pub const GREATEST: Id = Id { ms: u64::MAX, seq: u64::MAX };
 
-    /// The one after it, unless it is the greatest.
+    /// The successor; `None` for the maximum ID.
     pub fn next(self) -> Option<Id> {
         match self.seq.checked_add(1) {
             Some(seq) => Some(Id { seq, ..self }),
@@ -52,7 +52,7 @@ impl Id {
         }
     }
 
-    /// The one before it, unless it is the least.
+    /// The predecessor; `None` for the minimum ID.
     fn previous(self) -> Option<Id> {
         match self.seq.checked_sub(1) {
             Some(seq) => Some(Id { seq, ..self }),
@@ -68,7 +68,7 @@ impl Id {
         Reply::Bulk(self.text())
     }
 
-    /// The id as 16 bytes, which have the order of the ids.
+    /// Encodes the ID as 16 big-endian bytes, which sort like the IDs.
     pub fn to_bytes(self) -> [u8; 16] {
         (u128::from(self.ms) << 64 | u128::from(self.seq)).to_be_bytes()
     }
@@ -78,12 +78,12 @@ impl Id {
         Id { ms: (wide >> 64) as u64, seq: wide as u64 }
     }
 
-    /// Reads an id that is none of the special ones.
+    /// Parses an ID, rejecting `-`, `+` and `ms-*`.
     pub(super) fn read(text: &[u8]) -> Result<Id, Reply> {
         Written::read(text)?.id(0).ok_or_else(invalid)
     }
 
-    /// Reads an id at the edge of a range; `seq` is the count of one that has none.
+    /// Parses an inclusive range bound; `seq` is the default sequence number.
     pub(super) fn read_edge(text: &[u8], seq: u64) -> Result<Id, Reply> {
         match Written::read(text)? {
             Written::Least => Ok(Id::LEAST),
@@ -92,18 +92,18 @@ impl Id {
         }
     }
 
-    /// Reads the first id of a range.
+    /// Parses the start of a range, which may be exclusive.
     pub(super) fn read_start(text: &[u8]) -> Result<Id, Reply> {
         read_end(text, 0, Id::next, "ERR invalid start ID for the interval")
     }
 
-    /// Reads the last id of a range.
+    /// Parses the end of a range, which may be exclusive.
     pub(super) fn read_stop(text: &[u8]) -> Result<Id, Reply> {
         read_end(text, u64::MAX, Id::previous, "ERR invalid end ID for the interval")
     }
 }
 
-/// Reads one end of a range; if it is left out, the range goes up to its neighbour.
+/// Parses a range bound; an exclusive one is replaced by its `neighbour`.
 fn read_end(
     text: &[u8],
     seq: u64,
@@ -118,7 +118,7 @@ fn read_end(
 }
 
 impl Written {
-    /// The id, if it is none of the special ones; `seq` is its count if it has none.
+    /// Returns the ID, with `seq` as the default sequence number; `None` for the special forms.
     fn id(self, seq: u64) -> Option<Id> {
         match self {
             Written::Whole(id) => Some(id),
@@ -155,8 +155,8 @@ fn invalid() -> Reply {
     Reply::error("ERR Invalid stream ID specified as stream command argument")
 }
 
-/// Reads a number of 64 bits without a sign: in the one spelling of an integer, or else as C's
-/// `strtoull` does, for which a negative number counts down from 2^64.
+/// Parses a `u64`: as a canonical integer, or else like C's `strtoull`, where a negative number
+/// wraps around from 2^64.
 fn unsigned(text: &[u8]) -> Option<u64> {
     if let Some(number) = parse_integer(text) {
         return u64::try_from(number).ok();

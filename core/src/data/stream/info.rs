@@ -1,9 +1,9 @@
-//! XINFO: what there is to know of a stream, its groups and their consumers.
+//! XINFO STREAM, GROUPS and CONSUMERS.
 //!
 //! The rule (Redis 7.0, `t_stream.c: xinfoCommand, xinfoReplyWithStreamInfo,
-//! streamReplyWithCGLag`): FULL lists entries, groups and all that is pending, each up to COUNT
-//! (10, and with 0 all). The lag of a group is how many entries it has not given out; nobody can
-//! tell it while entries are missing in between.
+//! streamReplyWithCGLag`): FULL lists the entries, the groups and their pending entries, each up to
+//! COUNT (default 10; 0 means all). A group's lag is the number of entries not yet delivered to it;
+//! it is unknown while deletions have left gaps.
 
 use bytes::Bytes;
 
@@ -79,7 +79,7 @@ pub(super) const CONSUMERS: Row = Row {
     },
 };
 
-/// The stream of a call, which must be there.
+/// Returns the command's stream; an error if the key is missing.
 fn stream_of<'a>(call: &'a mut Call) -> Result<&'a Stream, Reply> {
     let key = &call.args[2];
     call.get::<Stream>(key)?.ok_or_else(|| Reply::error("ERR no such key"))
@@ -133,7 +133,7 @@ fn about_stream(call: &mut Call) -> Done {
     Ok(map(pairs).into())
 }
 
-/// How much FULL is to list of each kind; nothing if it was not said.
+/// Parses `[FULL [COUNT count]]` into the limit per list; `None` without FULL.
 fn read_full(args: &[Bytes]) -> Result<Option<usize>, Reply> {
     const USUAL: usize = 10;
     let is = |at: usize, word: &str| args[at].eq_ignore_ascii_case(word.as_bytes());
@@ -160,7 +160,7 @@ fn about_group(name: &Bytes, group: &Group, entries: &Entries, dialect: &Dialect
     ])
 }
 
-/// A group with what is pending and with its consumers.
+/// Builds the XINFO STREAM FULL entry of a group, with its PEL and consumers.
 fn all_of_group(
     name: &Bytes,
     group: &Group,

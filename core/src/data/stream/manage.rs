@@ -1,9 +1,8 @@
-//! XGROUP: groups and their consumers come and go.
+//! XGROUP: creating and deleting consumer groups and consumers.
 //!
-//! The rule (Redis 7.0, `t_stream.c: xgroupCommand`): a group begins behind an id, where `$` is the
-//! last one of the stream; MKSTREAM makes the stream if there is none. ENTRIESREAD says how many
-//! entries come up to that id, for those who know. With a consumer goes all that is pending with
-//! it.
+//! The rule (Redis 7.0, `t_stream.c: xgroupCommand`): a group starts after an ID, where `$` is the
+//! stream's last ID; MKSTREAM creates the stream if it is missing. ENTRIESREAD sets the number of
+//! entries up to that ID. Deleting a consumer also deletes its pending entries.
 
 use bytes::Bytes;
 
@@ -80,7 +79,7 @@ pub(super) const DELCONSUMER: Row = Row {
     run: delete_consumer,
 };
 
-/// What may stand behind the id.
+/// The MKSTREAM and ENTRIESREAD options.
 #[derive(Default)]
 struct Options {
     makes_stream: bool,
@@ -116,7 +115,7 @@ impl Options {
     }
 }
 
-/// Changes the stream of a call, which must be there.
+/// Modifies the command's stream; an error if the key is missing.
 fn change<R>(
     call: &mut Call,
     change: impl FnOnce(&mut Stream) -> Result<R, Reply>,
@@ -129,12 +128,12 @@ fn change<R>(
     })
 }
 
-/// The group of a call, which must be there.
+/// Returns the command's group; NOGROUP if it is missing.
 fn group_of<'a>(stream: &'a mut Stream, args: &[Bytes]) -> Result<&'a mut Group, Reply> {
     stream.groups.get_mut(&args[3]).ok_or_else(|| no_such_group(&args[2], &args[3]))
 }
 
-/// The error of a call that names a group which the stream does not have.
+/// Returns the NOGROUP error for a missing group of an existing stream.
 pub(super) fn no_such_group(key: &[u8], group: &[u8]) -> Reply {
     let (key, group) = (shown(key), shown(group));
     Reply::error(format!("NOGROUP No such consumer group '{group}' for key name '{key}'"))
@@ -162,7 +161,7 @@ fn create(call: &mut Call) -> Done {
         false => change(call, add)?,
     }
     call.notify(Classes::STREAM, "xgroup-create", key);
-    // Only a new key counts as a change for those who watch it.
+    // Only creating the key counts as a modification for WATCH.
     let touched = if is_there { Vec::new() } else { vec![key.clone()] };
     Ok(call.changed(Reply::ok(), touched))
 }

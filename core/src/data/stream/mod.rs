@@ -1,7 +1,7 @@
-//! Streams: entries with ids that only grow, and groups of consumers who share them.
+//! The stream type: a log of entries with increasing IDs, and consumer groups.
 //!
-//! `entries` keeps what was added, in the `node`s that the real server has; `group` who was given
-//! what. Each file with commands has their rows, which are joined here.
+//! Entries are stored in the same nodes as on a real server, and consumer groups track their
+//! deliveries. The table entries of the stream commands are collected here.
 
 mod add;
 mod claim;
@@ -33,11 +33,11 @@ use id::Id;
 use node::Node;
 use tree::tree_bytes;
 
-/// What most rows of streams have in common.
+/// The defaults for the specs of stream commands.
 const STREAM: Spec =
     Spec { keys: KeySpec::ONE, group: Chapter::Stream, since: "5.0.0", ..Spec::BLANK };
 
-/// The key of a subcommand.
+/// The key position of a subcommand: argument 2.
 const SECOND: KeySpec = KeySpec::new(2, 2, 1);
 
 pub(in crate::data) const ROWS: &[Row] = &[
@@ -64,25 +64,25 @@ pub(in crate::data) const ROWS: &[Row] = &[
     info::CONSUMERS,
 ];
 
-/// A stream. A clone costs nothing.
+/// A Redis stream. Cloning is O(1).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Stream {
     entries: Entries,
     groups: OrdMap<Bytes, Group>,
 }
 
-/// A name as an error shows it.
+/// Formats a name for an error message, cut at the first NUL byte.
 fn shown(name: &[u8]) -> String {
     String::from_utf8_lossy(c_text(name, name.len())).into_owned()
 }
 
-/// The error of a call that names a key or a group that is not there.
+/// Returns the NOGROUP error for a missing key or group.
 fn no_group(key: &[u8], group: &[u8]) -> Reply {
     let (key, group) = (shown(key), shown(group));
     Reply::error(format!("NOGROUP No such key '{key}' or consumer group '{group}'"))
 }
 
-/// The error of a subcommand with arguments that it does not have.
+/// Returns the error for a subcommand with invalid arguments.
 fn wrong_subcommand(args: &[Bytes]) -> Reply {
     let (command, typed) = (shown(&args[0]).to_ascii_uppercase(), shown(c_text(&args[1], 128)));
     Reply::error(format!(
@@ -99,7 +99,7 @@ impl Kind for Stream {
         "stream"
     }
 
-    /// A stream without entries is a value.
+    /// Always false: a stream without entries is not deleted.
     fn is_empty(&self) -> bool {
         false
     }
@@ -137,7 +137,7 @@ impl Kind for Stream {
         OBJECT_BYTES + HEAD + tree + self.packed_bytes() + groups.sum::<usize>()
     }
 
-    /// The same, with trees as they usually are.
+    /// Approximates the memory usage, assuming typical radix trees.
     fn weight(&self) -> usize {
         const LEAF: usize = 40;
         let pending = self.groups.values().map(|group| GROUP + group.pending.len() * 2 * LEAF);
@@ -151,7 +151,8 @@ const GROUP: usize = 40;
 const PENDING: usize = 24;
 
 impl Stream {
-    /// Of many nodes the first ones are weighed, and the last, which has room for more entries.
+    /// Estimates the size of all listpacks from the first few nodes and the last, which is
+    /// preallocated.
     fn packed_bytes(&self) -> usize {
         const WEIGHED: usize = 5;
         const ROOM: usize = 4_096;
@@ -169,7 +170,7 @@ impl Stream {
         }
     }
 
-    /// Its nodes, and what its groups have besides.
+    /// The number of allocations: the nodes, plus an estimate for the groups and their PELs.
     pub(super) fn pieces(&self) -> usize {
         let pending = self.groups.values().next().map_or(0, |group| 1 + group.pending.len());
         self.entries.nodes.len() + self.groups.len() * pending

@@ -1,14 +1,14 @@
-//! Entries that lie together: the nodes of a stream.
+//! Stream nodes: the entries that share one listpack.
 //!
-//! The rule (Redis 7.0, `t_stream.c: streamAppendItem, streamIteratorRemoveEntry`): a stream is cut
-//! into nodes, each of them a listpack. It begins with how many entries are there and how many were
-//! deleted, and with the names of the fields of its first entry; an entry that has the same fields
-//! has only its values, and of its id only the distance to the first one. An entry that is deleted
-//! is marked and stays, until the whole node goes.
+//! The rule (Redis 7.0, `t_stream.c: streamAppendItem, streamIteratorRemoveEntry`): a stream is
+//! split into nodes, each a listpack. A node starts with its numbers of live and deleted entries
+//! and the field names of its first entry. An entry with the same fields stores only its values,
+//! and IDs are stored as deltas from the first. A deleted entry stays as a tombstone until the
+//! whole node is removed.
 //!
-//! This can be seen: trimming with `~` drops whole nodes only, XINFO counts them, and a dump has
-//! them with everything that was deleted. So we keep the same nodes, but as entries; the listpack
-//! is made when it is asked for, and how long it would be is always known.
+//! This layout is observable: trimming with `~` drops only whole nodes, XINFO counts them, and a
+//! dump includes their tombstones. So we keep the same nodes, but as decoded entries; the listpack
+//! is built on demand, and its size is tracked.
 
 use std::sync::Arc;
 
@@ -20,16 +20,16 @@ use crate::data::number::parse_integer;
 use crate::data::sequence::{Item, Sequence};
 use crate::data::{Reply, Sizes};
 
-/// No node takes more bytes than this, nor does an entry.
+/// The maximum size of a node or an entry.
 pub(super) const BYTES_MAX: usize = 1 << 30;
-/// The bytes of a listpack without entries.
+/// The size of an empty listpack.
 const EMPTY_BYTES: usize = 7;
 
-// What the first number of an entry in a listpack says of it.
+// The flags that start each entry in a listpack.
 const DELETED: i64 = 1 << 0;
 const SAME_FIELDS: i64 = 1 << 1;
 
-/// Whether an entry can be read, or was deleted.
+/// Whether an entry is live or a tombstone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum State {
     Live,
@@ -40,7 +40,7 @@ pub(super) enum State {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Entry {
     pub id: Id,
-    /// Fields and values in turn.
+    /// Alternating fields and values.
     pub texts: Arc<[Bytes]>,
     pub state: State,
 }
@@ -63,7 +63,7 @@ impl Entry {
         Reply::Array(vec![self.id.reply(), Reply::Array(texts)])
     }
 
-    /// What of it stands in the listpack of a node that begins with `first`.
+    /// Returns the entry's listpack elements, in a node whose first entry is `first`.
     fn packed(&self, first: &Entry) -> Vec<Bytes> {
         let has_same = self.texts.len() == first.texts.len() && self.fields().eq(first.fields());
         let flags = if has_same { SAME_FIELDS } else { 0 };
@@ -82,7 +82,7 @@ impl Entry {
     }
 }
 
-/// An integer as an entry of a listpack.
+/// Formats an integer as a listpack element.
 fn number(number: i64) -> Bytes {
     number.to_string().into()
 }
@@ -91,12 +91,12 @@ impl Item for Entry {}
 
 impl Item for Node {}
 
-/// Entries that lie together; there is always one, though it may be deleted.
+/// A node of a stream. It always has at least one entry, which may be a tombstone.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Node {
     entries: Sequence<Entry>,
     live: usize,
-    /// How many bytes its listpack takes, without the two numbers at its front.
+    /// The size of the listpack, excluding the two leading counts.
     bytes: usize,
 }
 
@@ -108,7 +108,7 @@ impl Node {
         node
     }
 
-    /// How many fields the first entry has, their names, and a mark for the end.
+    /// Returns the master entry's elements: the field count, the field names and a terminator.
     fn names(first: &Entry) -> Vec<Bytes> {
         let mut names = vec![number(first.texts.len() as i64 / 2)];
         names.extend(first.fields().cloned());
@@ -127,27 +127,27 @@ impl Node {
         self.entries.first().expect("a node has an entry")
     }
 
-    /// The id by which the node is found: that of its first entry, deleted or not.
+    /// The node's key: the ID of its first entry, deleted or not.
     pub fn id(&self) -> Id {
         self.first().id
     }
 
-    /// The id of its last entry, deleted or not.
+    /// The ID of the last entry, deleted or not.
     pub fn last_id(&self) -> Id {
         self.entries.last().expect("a node has an entry").id
     }
 
-    /// How many entries were not deleted.
+    /// The number of live entries.
     pub fn live(&self) -> usize {
         self.live
     }
 
-    /// All entries, those that were deleted included.
+    /// Iterates over all entries, including tombstones.
     pub fn entries(&self) -> impl DoubleEndedIterator<Item = &Entry> {
         self.entries.iter()
     }
 
-    /// Whether an entry with texts of so many bytes goes into a new node.
+    /// Whether an entry with `bytes` bytes of fields and values must start a new node.
     pub fn is_full_for(&self, bytes: usize, sizes: &Sizes) -> bool {
         let bytes_max = match usize::try_from(sizes.stream_node_bytes) {
             Ok(most @ 1..BYTES_MAX) => most,
@@ -158,14 +158,13 @@ impl Node {
             || count_max > 0 && self.entries.len() as u64 >= count_max
     }
 
-    /// Marks an entry as deleted, if there is one with this id.
+    /// Marks the live entry `id` as deleted; returns whether it was found.
     pub fn delete(&mut self, id: Id) -> bool {
         let place = self.entries().position(|entry| entry.is_live() && entry.id == id);
         place.inspect(|&place| self.delete_at(place)).is_some()
     }
 
-    /// Marks entries as deleted from the first one on, as long as this holds of the next one and of
-    /// how many were deleted; their number.
+    /// Deletes entries from the front while `goes(entry, deleted_so_far)` holds; returns how many.
     pub fn delete_while(&mut self, goes: impl Fn(&Entry, usize) -> bool) -> usize {
         let (mut place, mut deleted) = (0, 0);
         while let Some(entry) = self.entries.get(place).filter(|entry| goes(entry, deleted)) {
@@ -184,17 +183,17 @@ impl Node {
         self.live -= 1;
     }
 
-    /// How many entries there are, and how many were deleted.
+    /// The numbers of live and deleted entries, as listpack elements.
     fn counts(&self) -> [Bytes; 2] {
         [self.live, self.entries.len() - self.live].map(|count| number(count as i64))
     }
 
-    /// The bytes of its listpack.
+    /// The size of the node's listpack.
     pub fn packed_len(&self) -> usize {
         self.bytes + self.counts().iter().map(|count| packed_len(count)).sum::<usize>()
     }
 
-    /// Its listpack.
+    /// Encodes the node as a listpack.
     pub fn packed(&self) -> Vec<u8> {
         let first = self.first();
         let head = self.counts().into_iter().chain(Node::names(first));
@@ -203,7 +202,7 @@ impl Node {
         pack(parts.iter().map(|part| &part[..]))
     }
 
-    /// Reads the listpack of a node with this id; nothing if it is none.
+    /// Decodes the listpack of the node `id`; `None` if it is malformed.
     pub fn unpack(id: Id, listpack: &[u8]) -> Option<Node> {
         let mut parts = Parts(unpack(listpack)?.into_iter());
         let counts = [parts.number()?, parts.number()?];
@@ -219,7 +218,7 @@ impl Node {
     }
 }
 
-/// What is still to be read of a listpack.
+/// A cursor over the remaining elements of a listpack.
 struct Parts(std::vec::IntoIter<Bytes>);
 
 impl Parts {
@@ -232,7 +231,7 @@ impl Parts {
         Some(self.0.by_ref().take(count).collect())
     }
 
-    /// An entry of a node with this id, whose first entry has fields of these names.
+    /// Reads one entry of the node with ID `node` and master fields `names`.
     fn entry(&mut self, node: Id, names: &[Bytes]) -> Option<Entry> {
         let flags = self.number()?;
         let (ms, seq) = (self.number()? as u64, self.number()? as u64);

@@ -1,9 +1,9 @@
-//! XACK and XPENDING: what was given to consumers, and whether they are done with it.
+//! XACK and XPENDING: acknowledging and listing pending entries.
 //!
-//! The rule (Redis 7.0, `t_stream.c: xackCommand, xpendingCommand`): XACK confirms entries, or none
-//! if one of the ids is none. XPENDING tells how much is pending with whom; with a range of ids it
-//! lists the entries, each with its consumer, for how long that has had it, and how often it was
-//! given out. IDLE leaves out those that were given out lately.
+//! The rule (Redis 7.0, `t_stream.c: xackCommand, xpendingCommand`): XACK acknowledges entries, or
+//! none if any ID is invalid. XPENDING summarizes the pending entries per consumer; with an ID
+//! range it lists them, each with its consumer, idle time and delivery count. IDLE excludes
+//! recently delivered ones.
 
 use bytes::Bytes;
 
@@ -57,7 +57,7 @@ fn confirm(call: &mut Call) -> Done {
     }
 }
 
-/// Which of the pending entries are to be listed.
+/// The filter of the extended form of XPENDING.
 struct Filter<'a> {
     min_idle_ms: i64,
     start: Id,
@@ -67,7 +67,7 @@ struct Filter<'a> {
 }
 
 impl Filter<'_> {
-    /// Reads what stands behind the name of the group.
+    /// Parses the arguments after the group name.
     fn read(mut words: &[Bytes]) -> Result<Filter<'_>, Reply> {
         let mut min_idle_ms = 0;
         if let [word, number, rest @ ..] = words
@@ -122,7 +122,7 @@ fn pending(call: &mut Call) -> Done {
     Ok(filter.map_or_else(|| summary(group), |filter| filter.list(group, now_ms)).into())
 }
 
-/// How much is pending, from which id to which, and how much with each consumer.
+/// Builds the XPENDING summary: the count, the first and last ID, and the count per consumer.
 fn summary(group: &Group) -> Reply {
     let (Some((first, _)), Some((last, _))) = (group.pending.get_min(), group.pending.get_max())
     else {

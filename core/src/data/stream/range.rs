@@ -1,9 +1,9 @@
-//! Commands on the entries of one stream: how many there are, which, and away with some of them.
+//! XLEN, XRANGE, XREVRANGE, XDEL and XSETID.
 //!
 //! The rule (Redis 7.0, `t_stream.c: xrangeGenericCommand, xdelCommand, xsetidCommand`): XREVRANGE
-//! names the greater id first. A count of 0, or a negative one, gives no list at all. XDEL deletes
-//! nothing if one of the ids is none. XSETID says which id was given last, which is at least that
-//! of the last entry; replicas need it after a snapshot that had no such thing.
+//! takes the greater ID first. A COUNT of 0 or less replies with a null array. XDEL deletes nothing
+//! if any ID is invalid. XSETID sets the last generated ID, which must be at least that of the last
+//! entry; it restores that ID on a replica loaded from a snapshot without it.
 
 use bytes::Bytes;
 
@@ -89,12 +89,12 @@ pub(super) const XSETID: Row = Row {
     run: set_id,
 };
 
-/// The first entries of many, as a list.
+/// Returns the first `count` entries as an array reply.
 pub(super) fn replies<'a>(entries: impl Iterator<Item = &'a Entry>, count: usize) -> Reply {
     Reply::Array(entries.take(count).map(Entry::reply).collect())
 }
 
-/// Answers with what `list` makes of a stream and of how many entries are wanted at most.
+/// Parses COUNT and replies with `list(stream, count)`.
 fn range(call: &mut Call, list: impl FnOnce(&Stream, usize) -> Reply) -> Done {
     let mut count = None;
     for option in call.args[4..].chunks(2) {
@@ -115,7 +115,7 @@ fn range(call: &mut Call, list: impl FnOnce(&Stream, usize) -> Reply) -> Done {
     .into())
 }
 
-/// Reads ids, all of them before anything is done.
+/// Parses all IDs up front, so that an invalid one fails before any change.
 pub(super) fn read_ids(texts: &[Bytes]) -> Result<Vec<Id>, Reply> {
     texts.iter().map(|text| Id::read(text)).collect()
 }

@@ -1,9 +1,9 @@
-//! XREAD: the entries behind an id.
+//! XREAD.
 //!
-//! The rule (Redis 7.0, `t_stream.c: xreadCommand`, `blocked.c: serveClientsBlockedOnStreamKey`):
-//! `$` is the last id that a stream has given so far. Who finds nothing may wait (BLOCK) for a new
-//! entry in any of the streams; from then on it waits behind an id, whatever it wrote. If the entry
-//! is gone again before it is served, it gets an empty list.
+//! The rule (Redis 7.0, `t_stream.c: xreadCommand`, `blocked.c:
+//! serveClientsBlockedOnStreamKey`): `$` is the stream's last generated ID. With BLOCK, a client
+//! that finds nothing blocks until any of the streams gets a new entry; its IDs are resolved when
+//! it blocks. If that entry is deleted before the client is served, the client gets an empty list.
 
 use super::Stream;
 use super::id::Id;
@@ -53,7 +53,7 @@ fn read(call: &mut Call) -> Done {
     })
 }
 
-/// The ids behind which to read.
+/// Resolves the ID argument of each stream, including `$`.
 fn settle(call: &mut Call, wish: &Wish) -> Result<Vec<Id>, Reply> {
     let mut ids = Vec::new();
     for (key, id) in wish.keys.iter().zip(wish.ids) {

@@ -1,13 +1,13 @@
-//! XREADGROUP: entries for one consumer of a group.
+//! XREADGROUP.
 //!
 //! The rule (Redis 7.0, `t_stream.c: xreadCommand, streamReplyWithRange,
-//! streamReplyWithRangeFromConsumerPEL`, `blocked.c: serveClientsBlockedOnStreamKey`): `>` gives
-//! the entries that the group has given to nobody yet. They are pending with the consumer from then
-//! on, unless NOACK says that nobody will confirm them. An id gives again what is pending with this
-//! consumer behind it; of an entry that was deleted only the id is left.
+//! streamReplyWithRangeFromConsumerPEL`, `blocked.c: serveClientsBlockedOnStreamKey`): `>` returns
+//! the entries not yet delivered to the group. They become pending for the consumer, unless NOACK
+//! is given. An ID redelivers this consumer's pending entries after it; for a deleted entry only
+//! the ID is returned.
 //!
-//! Only who asks for `>` may wait. What is new then is settled when it is served, for others of the
-//! group may come first; it learns if the group or the stream is gone.
+//! Only a read with `>` can block. The new entries are determined when the client is served, since
+//! other consumers may come first. The client gets an error if the group or the stream is deleted.
 
 use bytes::Bytes;
 
@@ -36,13 +36,13 @@ pub(super) const XREADGROUP: Row = Row {
     run: read,
 };
 
-/// Which entries a consumer wants.
+/// The entries that a consumer requests from one stream.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Wanted {
     New,
-    /// New ones, for which it has waited.
+    /// New entries, after the client was blocked.
     Awaited,
-    /// What is pending with it behind an id.
+    /// The consumer's pending entries after this ID.
     Pending(Id),
 }
 
@@ -71,7 +71,7 @@ fn read(call: &mut Call) -> Done {
     Ok(outcome)
 }
 
-/// What is wanted of each stream.
+/// Checks that each stream has the group, and parses its ID argument.
 fn settle<'a>(
     call: &mut Call,
     wish: &Wish<'a>,
@@ -106,7 +106,7 @@ fn settle<'a>(
     Ok(wanted)
 }
 
-/// Checks that what a client has waited for can still come.
+/// Checks that the stream and group of an unblocked client still exist.
 fn awaited(call: &mut Call, key: &Bytes, group: &Bytes) -> Result<Wanted, Reply> {
     let stream = call.lookup(key).and_then(Stream::of);
     let stream = stream.ok_or_else(|| Reply::error("UNBLOCKED the stream key no longer exists"))?;
@@ -118,7 +118,7 @@ fn awaited(call: &mut Call, key: &Bytes, group: &Bytes) -> Result<Wanted, Reply>
     }
 }
 
-/// What a consumer gets of one stream; nothing if there is nothing new.
+/// Reads from one stream for `consumer`; `None` if there are no new entries.
 fn serve(
     call: &mut Call,
     wish: &Wish,
@@ -169,7 +169,8 @@ fn serve(
     Ok(found.map(Reply::Array))
 }
 
-/// Gives new entries out, which are pending like this, if they are at all.
+/// Delivers up to `count` new entries, adding each to the PEL as `pending` unless that is `None`
+/// (NOACK).
 fn give(
     entries: &Entries,
     group: &mut Group,
@@ -194,7 +195,7 @@ fn give(
     given
 }
 
-/// Gives again what is pending with a consumer.
+/// Redelivers up to `count` of the consumer's pending entries after the ID `behind`.
 fn again(
     entries: &Entries,
     group: &mut Group,

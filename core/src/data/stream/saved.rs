@@ -1,11 +1,10 @@
-//! Streams in RDB files and dumps.
+//! RDB serialization of streams.
 //!
 //! The rule (Redis 7.0, `rdb.c: rdbSaveObject, rdbSaveStreamPEL, rdbSaveStreamConsumers,
-//! rdbLoadObject`): first the nodes, each with the id of its first entry and its listpack; then
-//! what is known of the whole; then the groups, each with what is pending, and with its consumers,
-//! who only name the ids of what is pending with them. Older servers did not write the first id,
-//! the greatest deleted one and the two counts of entries: these follow from the rest as far as
-//! they can.
+//! rdbLoadObject`): first the nodes, each as its first ID and its listpack; then the stream's
+//! metadata; then the groups, each with its PEL and its consumers, which list only the IDs of their
+//! pending entries. Older versions did not write the first ID, the greatest deleted ID,
+//! `entries-added` or `entries-read`; these are derived as far as possible.
 
 use bytes::Bytes;
 use imbl::OrdSet;
@@ -17,10 +16,10 @@ use super::id::Id;
 use super::node::Node;
 use crate::data::dump::{Reader, encode_len, encode_number, encode_string};
 
-/// The form of servers before 7.0.
+/// The RDB type of a stream before Redis 7.0.
 const RDB_OLD: u8 = 15;
 pub(super) const RDB_TYPE: u8 = 19;
-/// What stands for a count that is not known.
+/// The stored value of an unknown `entries-read`.
 const UNKNOWN: i64 = -1;
 
 impl Stream {
@@ -43,7 +42,7 @@ impl Stream {
         }
     }
 
-    /// Reads a stream in either form, which its type in the file tells; nothing if it is none.
+    /// Decodes a stream in the format `rdb_type`; `None` if it is malformed.
     pub(in crate::data) fn load(reader: &mut Reader<'_>, rdb_type: u8) -> Option<Stream> {
         let mut entries = Entries::default();
         for _ in 0..reader.plain_len()? {
@@ -114,7 +113,7 @@ impl Group {
                 return None;
             }
         }
-        // Each entry that is pending has one consumer.
+        // Each pending entry must belong to exactly one consumer.
         let mut without_consumer: OrdSet<Id> = group.pending.keys().copied().collect();
         for _ in 0..reader.plain_len()? {
             let name = reader.string()?;

@@ -1,5 +1,5 @@
-//! What calls at random do not show: what replicas are told, events, waiting, and the nodes of a
-//! stream. All answers are those of a real server.
+//! Stream tests for what random commands do not cover: propagation, events, blocking and node
+//! layout. All expected values come from a real server.
 
 use bytes::Bytes;
 
@@ -11,7 +11,7 @@ use crate::data::{
 };
 use crate::words::{Time, quote_arg, split_bytes};
 
-/// A master whose nodes have room for two entries, and who tells its events.
+/// A test master with two entries per stream node, which records its keyspace events.
 #[derive(Default)]
 struct Server {
     keyspace: Keyspace,
@@ -23,7 +23,7 @@ impl Server {
         self.wake(line, None)
     }
 
-    /// Runs the call of a client that has waited for a key.
+    /// Runs a command line, as if unblocked by the key `woken_by`.
     fn wake(&mut self, line: &str, woken_by: Option<&'static str>) -> Outcome {
         let mut context = Context::new(Time::from_millis(1_000_000_000), Role::Master);
         context.sizes.stream_node_entries = 2;
@@ -35,7 +35,7 @@ impl Server {
         outcome
     }
 
-    /// Runs lines, and compares what replicas are told and which events there are.
+    /// Runs each line and asserts its propagated commands and its events.
     fn tells(&mut self, table: &[(&str, &str, &str)]) {
         for (line, told, events) in table {
             self.events.clear();
@@ -132,7 +132,7 @@ fn replicas_are_told_who_has_which_entry() {
         ("xgroup destroy s g", "xgroup destroy s g", "xgroup-destroy"),
         ("xgroup destroy s g", "", ""),
     ]);
-    // Those who watch the key are not told of groups.
+    // XGROUP does not trigger WATCH.
     assert!(server.run("xgroup create s g 0").touched.is_empty());
     assert_eq!(server.run("xgroup create new g 0 mkstream").touched, ["new"]);
 }
@@ -181,7 +181,7 @@ fn who_waits_is_served_with_what_came_since() {
     }
 }
 
-/// What a real server dumped after the calls below, but for when consumers were seen.
+/// A real server's DUMP after the commands below, except for the consumers' seen times.
 const DUMPED: &[u8] = b"\x13\x02\x10\0\0\0\0\0\0\0\x01\0\0\0\0\0\0\0\x0100\0\0\0\x12\0\x01\x01\x01\
     \x01\x02\x01\x81f\x02\x81g\x02\0\x01\x02\x01\0\x01\0\x01\x01\x01\x02\x01\x05\x01\x03\x01\x01\
     \x01\xdf\xff\x02\xc1,\x02\x81x\x02\x05\x01\xff\x10\0\0\0\0\0\0\0\x02\0\0\0\0\0\0\0\x0155\0\0\0\
@@ -225,8 +225,8 @@ fn a_dump_has_the_nodes_and_groups_of_the_real_server() {
     assert_eq!(server.keyspace.get_stored(b"s").unwrap().memory(), 7_338);
 }
 
-/// The first entries of a stream and three groups with one pending entry each, as a server before
-/// 7.0 wrote them: what comes before the groups, and their names with the last id.
+/// A stream with three groups of one pending entry each, as serialized before Redis 7.0: the part
+/// before the groups and, below, the groups' names with their last IDs.
 const OLD_HEAD: &[u8] = b"\x01\x10\0\0\0\0\0\0\0\x01\0\0\0\0\0\0\0\x0100\0\0\0\x12\0\x01\x01\x01\
     \x01\x02\x01\x81f\x02\x81g\x02\0\x01\x02\x01\0\x01\0\x01\x01\x01\x02\x01\x05\x01\x03\x01\x01\
     \x01\xdf\xff\x02\xc1,\x02\x81x\x02\x05\x01\xff\x01\x02\0";
@@ -238,7 +238,8 @@ const PENDING: &[u8] = b"\x01\0\0\0\0\0\0\0\x01\0\0\0\0\0\0\0\x01\xe8\x03\0\0\0\
 fn what_an_old_server_did_not_write_follows_from_the_rest() {
     let old = GROUPS.map(|group| [group, PENDING].concat()).concat();
     let old = [OLD_HEAD, b"\x03", &old].concat();
-    // The first id, the greatest deleted one, and how many were added; then what each group read.
+    // The new format adds the first ID, the greatest deleted ID and `entries-added`, and each
+    // group's `entries-read`.
     let new = GROUPS.iter().zip([b"\x01", b"\x01", b"\0"]);
     let new: Vec<u8> = new.flat_map(|(group, read)| [group, &read[..], PENDING].concat()).collect();
     let new = [OLD_HEAD, b"\x01\x01\0\0\x01\x03", &new].concat();

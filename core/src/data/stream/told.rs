@@ -1,9 +1,9 @@
-//! What replicas are told of a group.
+//! Propagation of consumer group changes.
 //!
 //! The rule (Redis 7.0, `t_stream.c: streamPropagateXCLAIM, streamPropagateGroupID,
-//! streamPropagateConsumerCreation`): whom an entry is given to depends on who asks first, so
-//! replicas never run XREADGROUP. They get an XCLAIM for each entry, which says everything that is
-//! known of it; what was given without being pending is told by the place of the group.
+//! streamPropagateConsumerCreation`): which consumer gets an entry depends on who reads first, so
+//! replicas never run XREADGROUP. They get one XCLAIM per entry with its full PEL state; deliveries
+//! that do not become pending are propagated as XGROUP SETID.
 
 use bytes::Bytes;
 
@@ -11,7 +11,7 @@ use super::group::{Group, Pending};
 use super::id::Id;
 use crate::data::Args;
 
-/// Calls that let a replica follow what became of a group.
+/// Collects the commands that replicate the changes to one consumer group.
 pub(super) struct Told<'a> {
     pub key: &'a Bytes,
     pub group: &'a Bytes,
@@ -23,7 +23,8 @@ impl<'a> Told<'a> {
         Told { key, group, calls: Vec::new() }
     }
 
-    /// An entry, as `id` writes it, is pending like this, with a group that has given out `last`.
+    /// Adds an XCLAIM that sets the PEL entry `id` to `pending` and the group's last delivered ID
+    /// to `last`.
     pub fn pending(&mut self, id: Bytes, pending: &Pending, last: Id) {
         let word = Bytes::from_static;
         self.calls.push(Args::from([
@@ -44,14 +45,14 @@ impl<'a> Told<'a> {
         ]));
     }
 
-    /// The group has come so far.
+    /// Adds an XGROUP SETID with the group's last delivered ID and `entries-read`.
     pub fn place(&mut self, group: &Group) {
         let read = group.read.unwrap_or(-1).to_string().into();
         let more = [group.last.text(), Bytes::from_static(b"ENTRIESREAD"), read];
         self.manage(b"SETID", &more);
     }
 
-    /// There is a new consumer.
+    /// Adds an XGROUP CREATECONSUMER.
     pub fn consumer(&mut self, name: &Bytes) {
         self.manage(b"CREATECONSUMER", std::slice::from_ref(name));
     }

@@ -1,21 +1,22 @@
-//! The radix trees in which the real server keeps what has an id.
+//! Size estimates for the radix trees (rax) in which a real server indexes stream IDs.
 //!
-//! Nobody needs them here, but XINFO STREAM tells how many nodes they have, and MEMORY USAGE counts
-//! them. The rule (Redis 7.0, `rax.c`, `object.c: streamRadixTreeMemoryUsage`): the bytes that keys
-//! have in common stand in one node; one more stands where they part, with a byte for each way on,
-//! and one where a key ends. So the number follows from the keys alone.
+//! We do not build these trees, but XINFO STREAM reports their node count and MEMORY USAGE includes
+//! them. The rule (Redis 7.0, `rax.c`, `object.c: streamRadixTreeMemoryUsage`): a common prefix is
+//! one compressed node; there is one more node at each branch, with a byte per child, and one where
+//! each key ends. So the count follows from the keys alone.
 
 use super::id::Id;
 
 const KEY_BYTES: usize = 16;
 
-/// How many nodes a tree of these ids has, which are in order.
+/// Returns the number of nodes in a radix tree of `ids`, which must be sorted.
 pub(super) fn nodes_in_tree(ids: impl Iterator<Item = Id>) -> usize {
     let keys: Vec<[u8; KEY_BYTES]> = ids.map(Id::to_bytes).collect();
     if keys.is_empty() { 1 } else { nodes_below(&keys, 0) }
 }
 
-/// The nodes of these keys, whose first bytes are the same and stand further up.
+/// Counts the nodes of the subtree for `keys`, whose first `above` bytes are covered by its
+/// ancestors.
 fn nodes_below(keys: &[[u8; KEY_BYTES]], above: usize) -> usize {
     let [first, .., last] = keys else { return 1 + usize::from(above < KEY_BYTES) };
     let same = first.iter().zip(last).take_while(|(one, other)| one == other).count();
@@ -24,10 +25,10 @@ fn nodes_below(keys: &[[u8; KEY_BYTES]], above: usize) -> usize {
     usize::from(above < same) + 1 + below
 }
 
-/// How many bytes such a tree takes.
+/// Estimates the memory usage of a radix tree of `ids`.
 pub(super) fn tree_bytes(ids: impl ExactSizeIterator<Item = Id>) -> usize {
     const ID: usize = 16;
-    /// The head of a node, and what it has on average beside it.
+    /// The header of a rax node plus its average overhead.
     const NODE: usize = 4 + 30 * 8;
     ids.len() * ID + nodes_in_tree(ids) * NODE
 }
@@ -36,7 +37,7 @@ pub(super) fn tree_bytes(ids: impl ExactSizeIterator<Item = Id>) -> usize {
 mod tests {
     use super::*;
 
-    /// What a real server answered, after deletions too.
+    /// The expected counts come from a real server, including after deletions.
     #[test]
     fn a_tree_has_as_many_nodes_as_on_the_real_server() {
         let ids = [(1, 0), (1, 1), (1, 256), (256, 0), (65_536, 0), (65_537, 5), (65_537, 6)];

@@ -1,8 +1,8 @@
-//! What XREAD and XREADGROUP are asked for.
+//! Argument parsing shared by XREAD and XREADGROUP.
 //!
-//! The rule (Redis 7.0, `t_stream.c: xreadCommand`, `db.c: xreadGetKeys`): options come first;
-//! behind STREAMS stand the keys, and then as many ids. Who waits and did not say how many entries
-//! it wants gets at most 1000 of them.
+//! The rule (Redis 7.0, `t_stream.c: xreadCommand`, `db.c: xreadGetKeys`): the options come first;
+//! STREAMS is followed by the keys and then as many IDs. A blocked client that gave no COUNT gets
+//! at most 1000 entries.
 
 use bytes::Bytes;
 
@@ -13,10 +13,10 @@ use crate::data::execute::Call;
 use crate::data::number::integer_argument;
 use crate::data::{Begin, Find, KeyRule, KeySpec, KeyUse, Outcome, Reply, Spec};
 
-/// What the rows of both commands have in common.
+/// The defaults for the specs of XREAD and XREADGROUP.
 pub(super) const READS: Spec = Spec { keys: KeySpec::NONE, finds: Some(key_places), ..STREAM };
 
-/// The rule of the keys, if STREAMS cannot stand before this place.
+/// The key spec for the keys after STREAMS, which is searched for from position `from`.
 pub(super) const fn behind_streams(from: i32) -> KeyRule {
     KeyRule {
         does: KeyUse::READS,
@@ -25,7 +25,8 @@ pub(super) const fn behind_streams(from: i32) -> KeyRule {
     }
 }
 
-/// Where the keys stand: `STREAMS` may also be the name of a group or a key.
+/// Finds the key positions by parsing the options, since a group or a key may itself be named
+/// `STREAMS`.
 fn key_places(args: &[Bytes]) -> Vec<usize> {
     let mut at = 1;
     while let Some(word) = args.get(at) {
@@ -44,20 +45,20 @@ fn key_places(args: &[Bytes]) -> Vec<usize> {
     Vec::new()
 }
 
-/// Whether who reads will confirm what it gets.
+/// Whether delivered entries must be acknowledged; `No` for NOACK.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Confirms {
     Yes,
     No,
 }
 
-/// What a call asks for.
+/// The parsed arguments of XREAD or XREADGROUP.
 pub(super) struct Wish<'a> {
-    /// How many entries of each stream at most, if that is said.
+    /// COUNT: the maximum number of entries per stream.
     pub count: Option<usize>,
-    /// Until when to wait, if at all; `None` is for ever.
+    /// The BLOCK deadline in Unix milliseconds; `None` without BLOCK, `Some(None)` for no timeout.
     waits_until: Option<Option<i64>>,
-    /// The group and the consumer.
+    /// The GROUP option: the group and consumer names.
     pub group: Option<[&'a Bytes; 2]>,
     pub confirms: Confirms,
     pub keys: &'a [Bytes],
@@ -65,7 +66,7 @@ pub(super) struct Wish<'a> {
 }
 
 impl<'a> Wish<'a> {
-    /// Reads a call of this command.
+    /// Parses the arguments of `command`, which is XREAD or XREADGROUP.
     pub fn read(call: &Call<'a>, command: &Spec) -> Result<Wish<'a>, Reply> {
         let mut wish = Wish {
             count: None,
@@ -119,15 +120,16 @@ impl<'a> Wish<'a> {
         if wish.keys.is_empty() { Err(Reply::syntax_error()) } else { Ok(wish) }
     }
 
-    /// The place of the key for which the client has waited, if it has.
+    /// Returns the index in `keys` of the key that unblocked the client, if it was blocked.
     pub fn woken_by(&self, call: &Call) -> Option<usize> {
         let woken_by = call.context.woken_by.as_ref()?;
         self.keys.iter().position(|key| key == woken_by)
     }
 
-    /// The outcome of a call that found nothing, which goes on later with these ids.
+    /// Returns the outcome of an empty read: null, or with BLOCK a request to block and retry with
+    /// `ids`.
     pub fn wait(&self, call: &Call, ids: impl Iterator<Item = Bytes>) -> Outcome {
-        /// Who waits gets no more than so many entries, if it does not say how many.
+        /// The default COUNT of a blocked read.
         const COUNT: &[u8] = b"1000";
         let missed = Reply::NullArray.into();
         let Some(until_ms) = self.waits_until else { return missed };

@@ -1,16 +1,14 @@
-//! Numbers with 64 binary digits, as the processor on which Redis usually runs has them.
+//! A software x87 `long double`, with a 64-bit mantissa.
 //!
-//! The problem: INCRBYFLOAT adds in C's `long double`, and what it prints has more digits than
-//! Rust's floats have. The idea: a number is a whole 64-bit number times a power of two, and what
-//! has to be exact on the way (decimal digits to binary ones and back, a sum) is done in whole
-//! numbers of any size.
+//! INCRBYFLOAT adds in C's `long double` and prints more digits than Rust's floats have. Here a
+//! number is a 64-bit integer times a power of two, and the steps that must be exact (decimal
+//! conversion in both directions, addition) use arbitrary-precision integers.
 //!
-//! The rule (Redis 7.0, `util.c: string2ld, ld2string`): a number is read whole, or not at all, as
-//! C's `strtold` reads it; it is printed with 17 digits after the point, of which zeros at the end,
-//! and the point if nothing follows, are taken away. How we differ: hexadecimal spellings, `inf`
-//! and `nan` are not read here, and neither are numbers that are too small to have all digits.
+//! The rule (Redis 7.0, `util.c: string2ld, ld2string`): the whole string must parse, as with C's
+//! `strtold`. A number is printed with 17 decimals, then trailing zeros and a trailing point are
+//! removed. How we differ: hexadecimal, `inf`, `nan` and subnormal numbers are not parsed here.
 
-/// A number: `negative` or not, a mantissa whose highest bit is set (or 0), and an exponent of two.
+/// An extended-precision float: a sign, a normalized mantissa (or 0), and a binary exponent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::data) struct Extended {
     sign: Sign,
@@ -24,7 +22,7 @@ enum Sign {
     Minus,
 }
 
-/// A whole number of any size, its lowest digit first.
+/// An arbitrary-precision unsigned integer, least significant limb first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Big(Vec<u32>);
 
@@ -56,7 +54,7 @@ impl Big {
         }
     }
 
-    /// Divides; what is left over.
+    /// Divides in place and returns the remainder.
     fn divide(&mut self, by: u32) -> u32 {
         let mut rest = 0u64;
         for digit in self.0.iter_mut().rev() {
@@ -92,7 +90,7 @@ impl Big {
         (0..at.min(self.bits())).any(|place| self.bit(place))
     }
 
-    /// The sum of this number and `factor` times another. It must not be below zero.
+    /// Returns `self + factor * other`, which must not be negative.
     fn plus(&self, factor: i64, other: &Big) -> Big {
         let mut sum = Vec::new();
         let mut carry = 0;
@@ -110,7 +108,7 @@ impl Big {
         key(self) < key(other)
     }
 
-    /// The decimal digits.
+    /// Formats the number in decimal.
     fn decimal(mut self) -> String {
         const NINE_DIGITS: u32 = 1_000_000_000;
         let mut parts = Vec::new();
@@ -124,9 +122,10 @@ impl Big {
 }
 
 impl Extended {
-    /// Reads a decimal number; `None` if it is none, or one that is too great.
+    /// Parses a decimal number; `None` if it is malformed or out of range.
     pub(in crate::data) fn parse(text: &[u8]) -> Option<Extended> {
-        /// Whatever is greater is infinite, and whatever is smaller is zero, with this many digits.
+        /// A bound on the digit count and the decimal exponent, beyond which a number overflows or
+        /// underflows.
         const EXPONENT_MOST: i64 = 5_000;
         let (sign, rest) = match text {
             [b'-', rest @ ..] => (Sign::Minus, rest),
@@ -163,14 +162,14 @@ impl Extended {
         Extended::scaled(sign, number, scale)
     }
 
-    /// A whole number times a power of ten.
+    /// Returns `number * 10^scale`, rounded; `None` if it is out of range.
     fn scaled(sign: Sign, mut number: Big, scale: i64) -> Option<Extended> {
         if scale >= 0 {
             (0..scale).for_each(|_| number.times_and(10, 0));
             return Extended::rounded(sign, &number, 0);
         }
-        // A quotient with far more binary digits than are kept; dividing by ten again and again
-        // loses only what comes after them. Whether anything did, its last digit says.
+        // Compute the quotient with far more bits than are kept, so that repeated division by ten
+        // loses only lower ones. The last bit is a sticky bit that records any loss.
         let up = number.bits().max(70) + 70 + 4 * scale.unsigned_abs() as usize;
         let mut quotient = number.shifted_up(up);
         let mut cut_off = 0;
@@ -181,7 +180,8 @@ impl Extended {
         Extended::rounded(sign, &quotient, -(up as i64))
     }
 
-    /// Rounds to 64 binary digits, to the even one of two that are as near.
+    /// Rounds `number * 2^exponent` to a 64-bit mantissa, ties to even; `None` if it is out of
+    /// range.
     fn rounded(sign: Sign, number: &Big, exponent: i64) -> Option<Extended> {
         const DIGITS: usize = 64;
         const EXPONENT_MAX: i64 = 16_383 - 63;
@@ -207,7 +207,7 @@ impl Extended {
         Some(Extended { sign, mantissa, exponent: exponent as i32 })
     }
 
-    /// The sum; `None` if it is too great.
+    /// Returns the sum; `None` if it is out of range.
     pub(in crate::data) fn plus(self, other: Extended) -> Option<Extended> {
         if self.mantissa == 0 || other.mantissa == 0 {
             return Some(if self.mantissa == 0 { other } else { self });
@@ -223,7 +223,7 @@ impl Extended {
         Extended::rounded(sign, &sum, i64::from(low))
     }
 
-    /// As people read it: 17 digits after the point at most.
+    /// Formats the number with at most 17 decimals (`LD_STR_HUMAN`).
     pub(in crate::data) fn show(self) -> String {
         const PLACES: usize = 17;
         let mut number = Big::of(self.mantissa);
@@ -266,7 +266,7 @@ mod tests {
         Some(one.plus(Extended::parse(other.as_bytes())?)?.show())
     }
 
-    /// As the real server answers.
+    /// The expected sums come from a real server.
     #[test]
     fn sums_are_those_of_a_long_double() {
         for (one, other, expected) in [

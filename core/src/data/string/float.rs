@@ -1,8 +1,9 @@
 //! INCRBYFLOAT.
 //!
-//! The rule (Redis 7.0, `t_string.c: incrbyfloatCommand`): the string must spell a number, and so
-//! must the step; a missing key counts as 0, and a sum that is infinite fails without effect. The
-//! time to live stays. What replicas get is the sum, not the step: they might add otherwise.
+//! The rule (Redis 7.0, `t_string.c: incrbyfloatCommand`): both the value and the increment must
+//! parse as numbers. A missing key counts as 0, and an infinite result fails without effect. The
+//! TTL is kept. The result is propagated, not the increment, because a replica might round
+//! differently.
 
 use bytes::Bytes;
 
@@ -25,7 +26,7 @@ pub(in crate::data) const ROWS: &[Row] = &[Row {
     run: incrbyfloat,
 }];
 
-/// A number as it is spelled.
+/// A parsed `long double` argument or value.
 pub(in crate::data) enum Spelled {
     Finite(Extended),
     Infinite,

@@ -1,9 +1,9 @@
 //! LCS: the longest common subsequence of two strings.
 //!
-//! The rule (Redis 7.0, `t_string.c: lcsCommand`): a table of the lengths for all pairs of
-//! beginnings, then the way back through it from the end; of two ways that are as long, the one
-//! that goes back in the second string. The table may not be larger than a string may be. IDX
-//! gives the pieces, the last one first, as places in both strings.
+//! The rule (Redis 7.0, `t_string.c: lcsCommand`): fill a table with the LCS lengths of all pairs
+//! of prefixes, then backtrack from the end; on a tie, step back in the second string. The table
+//! may not exceed the maximum string size. IDX returns the matching ranges in both strings, the
+//! last one first.
 
 use bytes::Bytes;
 
@@ -27,7 +27,7 @@ pub(in crate::data) const ROWS: &[Row] = &[Row {
     run: lcs,
 }];
 
-/// What is asked of the subsequence.
+/// The options of LCS.
 #[derive(Clone, Copy, Default)]
 struct Options {
     length: bool,
@@ -87,13 +87,13 @@ fn lcs(call: &mut Call) -> Done {
     Ok(reply.into())
 }
 
-/// The length of the subsequence of each pair of beginnings.
+/// The dynamic programming table: the LCS length of each pair of prefixes.
 struct Lengths {
     table: Vec<u32>,
     width: usize,
 }
 
-/// A piece that both strings have.
+/// A contiguous range that matches in both strings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Piece {
     in_one: usize,
@@ -142,7 +142,7 @@ impl Lengths {
         self.table[i * self.width + j]
     }
 
-    /// The pieces of the subsequence, the last one first.
+    /// Backtracks through the table and returns the matching ranges, the last one first.
     fn pieces(&self, one: &[u8], other: &[u8]) -> Vec<Piece> {
         let (mut i, mut j) = (one.len(), other.len());
         let mut pieces: Vec<Piece> = Vec::new();

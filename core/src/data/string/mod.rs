@@ -1,10 +1,10 @@
-//! Strings: reading, replacing, appending, counting.
+//! String commands: GET, MSET, APPEND, INCR and others.
 //!
-//! The rule (Redis 7.0, `t_string.c`): a string is at most 512 MB of any bytes. Counters are
-//! strings that spell a 64-bit integer; a missing key counts as 0, and a step that would leave the
-//! range fails without effect. Writes in place (APPEND, INCR) keep the key's time to live, writes
-//! that replace the value (MSET, GETSET) remove it. Calls propagate as they were given, but for
-//! GETSET, which becomes SET, and GETDEL, which becomes DEL.
+//! The rule (Redis 7.0, `t_string.c`): a string is up to 512 MB of arbitrary bytes. Counters are
+//! strings that represent a 64-bit integer; a missing key counts as 0, and an overflow fails
+//! without effect. In-place writes (APPEND, INCR) keep the key's TTL; writes that replace the value
+//! (MSET, GETSET) clear it. Commands are propagated verbatim, except that GETSET becomes SET and
+//! GETDEL becomes DEL.
 
 pub(in crate::data) mod extended;
 pub(in crate::data) mod float;
@@ -19,10 +19,10 @@ use crate::data::number::integer_argument;
 use crate::data::outcome::delete;
 use crate::data::{Classes, Flags, Group, KeySpec, KeyUse, Outcome, Reply, Row, Spec, Value};
 
-/// The longest string that a key may hold (`proto-max-bulk-len`).
+/// The maximum length of a string value (`proto-max-bulk-len`).
 pub(in crate::data) const STRING_BYTES_MAX: usize = 512 * 1024 * 1024;
 
-/// What most rows of strings have in common.
+/// The defaults for the specs of string commands.
 pub(in crate::data) const STRING: Spec =
     Spec { keys: KeySpec::ONE, group: Group::String, ..Spec::BLANK };
 
@@ -31,7 +31,7 @@ pub(in crate::data) const WRITE_GROW: Flags = Flags::WRITE.with(Flags::DENYOOM);
 pub(in crate::data) const WRITE_GROW_FAST: Flags = WRITE_GROW.with(Flags::FAST);
 pub(in crate::data) const WRITE_FAST: Flags = Flags::WRITE.with(Flags::FAST);
 
-/// What commands that set many keys at once have in common.
+/// The defaults for the specs of MSET and MSETNX.
 const MANY: Spec = Spec {
     arity: -3,
     flags: WRITE_GROW,
@@ -41,7 +41,7 @@ const MANY: Spec = Spec {
     ..STRING
 };
 
-/// What commands that count have in common.
+/// The defaults for the specs of INCR, DECR and their variants.
 const COUNTER: Spec =
     Spec { arity: 2, flags: WRITE_GROW_FAST, usage: "key", uses: &[KeyUse::CHANGES], ..STRING };
 
@@ -181,7 +181,7 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// The reply to a read of this key: its value, or null.
+/// Returns the GET reply for `key`: its value, or null.
 pub(in crate::data) fn value_reply(call: &mut Call, key: &[u8]) -> Result<Reply, Reply> {
     Ok(call.text(key)?.cloned().map_or(Reply::Null, Reply::Bulk))
 }
@@ -207,7 +207,7 @@ fn getdel(call: &mut Call) -> Done {
 }
 
 fn mget(call: &mut Call) -> Done {
-    // What is no string reads as missing here.
+    // In MGET, a value of another type reads as missing.
     let (keys, mut values) = (&call.args[1..], Vec::new());
     for key in keys {
         let text = call.lookup(key).and_then(Value::text).cloned();
@@ -266,7 +266,7 @@ fn append(call: &mut Call) -> Done {
     Ok(call.changed(Reply::Integer(len as i64), vec![key.clone()]))
 }
 
-/// Refuses a string that would grow beyond what a key may hold (`checkStringLength`).
+/// Fails if `len + more` exceeds the maximum string length (`checkStringLength`).
 pub(in crate::data) fn check_length(len: usize, more: usize) -> Result<(), Reply> {
     if len.saturating_add(more) <= STRING_BYTES_MAX {
         return Ok(());

@@ -1,9 +1,9 @@
-//! Parts of strings: GETRANGE, SUBSTR, SETRANGE.
+//! GETRANGE, SUBSTR and SETRANGE.
 //!
-//! The rule (Redis 7.0, `t_string.c: getrangeCommand, setrangeCommand`): places count from 0, and
-//! negative ones from the end, -1 being the last byte; what is out of bounds is drawn in, and a
-//! range that is empty then is the empty string. SETRANGE fills the gap with zero bytes and keeps
-//! the time to live; with an empty value it changes nothing, and makes no key.
+//! The rule (Redis 7.0, `t_string.c: getrangeCommand, setrangeCommand`): offsets count from 0, and
+//! negative ones from the end, -1 being the last byte. A range is clamped to the string; an empty
+//! range yields the empty string. SETRANGE pads with zero bytes and keeps the TTL; with an empty
+//! value it changes nothing and creates no key.
 
 use bytes::Bytes;
 

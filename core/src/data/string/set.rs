@@ -1,14 +1,14 @@
-//! SET and its kin: a value, under which condition, and for how long.
+//! SET, SETNX, SETEX, PSETEX and GETEX.
 //!
 //! The rule (Redis 7.0, `t_string.c: setGenericCommand`, `getexCommand`,
-//! `parseExtendedStringArgumentsOrReply`): options come in any order and case, an option given
-//! twice counts once (of two times of one kind the last), and options that exclude one another
-//! (NX and XX; any two of EX PX EXAT PXAT KEEPTTL PERSIST) are a syntax error, which is found
-//! before a wrong time is. The time is checked before the condition is.
+//! `parseExtendedStringArgumentsOrReply`): options may come in any order and case, and may be
+//! repeated (the last time of one kind wins). Mutually exclusive options (NX and XX; any two of EX,
+//! PX, EXAT, PXAT, KEEPTTL and PERSIST) are a syntax error, which takes precedence over an invalid
+//! time. The time is checked before the condition.
 //!
-//! Replicas run at another moment, so a time to live goes to them as the moment when it ends: SET
-//! with any time propagates as `SET key value PXAT moment`, GETEX as PEXPIREAT, PERSIST or DEL.
-//! SET without a time propagates as given, less the word GET.
+//! Replicas run the command later, so a TTL is propagated as an absolute time: SET with any expiry
+//! becomes `SET key value PXAT time`, and GETEX becomes PEXPIREAT, PERSIST or DEL. SET without an
+//! expiry is propagated verbatim, minus the GET option.
 
 use bytes::Bytes;
 
@@ -19,7 +19,7 @@ use crate::data::outcome::delete;
 use crate::data::string::{STRING, WRITE_FAST, WRITE_GROW, WRITE_GROW_FAST, value_reply};
 use crate::data::{Classes, Context, Expiry, Flags, KeyUse, Outcome, Reply, Row, Spec, Value};
 
-/// SET in Valkey.
+/// Valkey's SET, with the IFEQ option.
 pub(in crate::data) const IF_EQUAL: &[Row] = &[Row {
     spec: Spec {
         name: "set",
@@ -34,7 +34,7 @@ pub(in crate::data) const IF_EQUAL: &[Row] = &[Row {
     run: set,
 }];
 
-/// What only Valkey 9 has.
+/// DELIFEQ, which only Valkey 9 has.
 pub(in crate::data) const DELETE_IF_EQUAL: &[Row] = &[Row {
     spec: Spec {
         name: "delifeq",
@@ -57,7 +57,7 @@ pub(in crate::data) const DELETE_IF_EQUAL: &[Row] = &[Row {
     },
 }];
 
-/// SETEX and PSETEX.
+/// The defaults for the specs of SETEX and PSETEX.
 const WITH_TIME: Spec = Spec { arity: 4, flags: WRITE_GROW, uses: &[KeyUse::REPLACES], ..STRING };
 
 pub(in crate::data) const ROWS: &[Row] = &[
@@ -135,10 +135,10 @@ enum Answer {
     OldValue,
 }
 
-/// What becomes of the key's time to live.
+/// The TTL option of SET or GETEX.
 #[derive(Clone, PartialEq, Eq)]
 enum Lifetime {
-    /// The command's own custom: SET removes it, GETEX leaves it.
+    /// No option: SET clears the TTL, GETEX keeps it.
     Unsaid,
     Keep,
     Persist,
@@ -146,7 +146,7 @@ enum Lifetime {
 }
 
 impl Lifetime {
-    /// When the key shall expire, if a time was given; it must be after zero.
+    /// Returns the absolute expiry, if a time was given; the time must be positive.
     fn expiry(&self, context: &Context, name: &str) -> Result<Option<Expiry>, Reply> {
         let Lifetime::Until(form, amount) = self else {
             return Ok(None);
@@ -162,17 +162,17 @@ impl Lifetime {
 
 struct Options {
     condition: Condition,
-    /// What the key has to hold.
+    /// The comparison value of IFEQ.
     expected: Option<Bytes>,
     answer: Answer,
     lifetime: Lifetime,
 }
 
-/// Whose options are read: SET and GETEX share the times, and nothing else.
+/// The option syntax to parse; SET and GETEX share only the expiry options.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Grammar {
     Set,
-    /// With the option IFEQ.
+    /// SET with the IFEQ option.
     SetIfEqual,
     Getex,
 }
@@ -289,7 +289,7 @@ fn set(call: &mut Call) -> Done {
     Ok(Outcome::changed(reply.unwrap_or(Reply::ok()), key, told))
 }
 
-/// Gives a new value its time to live; the call that gives replicas both.
+/// Sets the expiry of a just stored value and returns the `SET ... PXAT` to propagate.
 fn set_until(call: &mut Call, key: &Bytes, value: &Bytes, expiry: Expiry) -> Vec<Bytes> {
     call.keyspace.set_expiry(key, Some(expiry));
     call.notify(Classes::GENERIC, "expire", key);
@@ -302,7 +302,7 @@ fn set_until(call: &mut Call, key: &Bytes, value: &Bytes, expiry: Expiry) -> Vec
     ]
 }
 
-/// A call of SET without the option GET, for which replicas have no use.
+/// Returns the SET command without its GET option, for propagation.
 fn without_get(args: &[Bytes]) -> Vec<Bytes> {
     let (head, options) = args.split_at(3);
     let options = options.iter().filter(|word| !word.eq_ignore_ascii_case(b"GET"));
@@ -329,7 +329,7 @@ fn set_for(call: &mut Call, form: TimeForm, name: &str) -> Done {
     Ok(Outcome::changed(Reply::ok(), key, told))
 }
 
-/// The options are checked first, then the key, and only then the time.
+/// GETEX. Checks the options first, then the key, and only then the time.
 fn getex(call: &mut Call) -> Done {
     let key = &call.args[1];
     let options = parse_options(&call.args[2..], Grammar::Getex)?;

@@ -1,10 +1,10 @@
-//! Giving members their scores: ZADD, ZINCRBY.
+//! ZADD and ZINCRBY.
 //!
-//! The rule (Redis 7.0, `t_zset.c: zaddGenericCommand, zsetAdd`): options come first, in any order
-//! and even in ZINCRBY. Who is new gets a score unless XX forbids it; who is not, unless NX does,
-//! or GT or LT and the new score is not greater or less. All scores are read before anything
-//! changes. With INCR, which ZINCRBY always has, the score is added to the old one and is the
-//! answer, or null if nothing was allowed; infinities of different signs have no sum.
+//! The rule (Redis 7.0, `t_zset.c: zaddGenericCommand, zsetAdd`): options come first, in any order,
+//! even in ZINCRBY. A new member is added unless XX is given. An existing one is updated unless NX
+//! is given, or GT or LT and the new score is not greater or less. All scores are parsed before
+//! anything changes. With INCR, which ZINCRBY implies, the score is added to the old one and
+//! returned, or null if a condition failed; adding opposite infinities is an error.
 
 use bytes::Bytes;
 
@@ -43,14 +43,14 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// What a number does to a score.
+/// Whether a score argument replaces the score or increments it (INCR).
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Step {
     To,
     By,
 }
 
-/// Whose score may change.
+/// The NX or XX option of ZADD.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Whose {
     Anyone,
@@ -58,7 +58,7 @@ enum Whose {
     OnlyKnown,
 }
 
-/// How the score of a known member may change.
+/// The GT or LT option of ZADD.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Change {
     Any,
@@ -66,7 +66,7 @@ enum Change {
     OnlyDown,
 }
 
-/// What ZADD counts.
+/// The count that ZADD returns: added members, or with CH also updated ones.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Counted {
     Added,
@@ -83,7 +83,7 @@ struct Options {
 impl Options {
     const WORDS: [&str; 6] = ["nx", "xx", "gt", "lt", "ch", "incr"];
 
-    /// The options before the first score, and what follows them: scores, each with its member.
+    /// Parses the leading options; returns them with the remaining score-member pairs.
     fn read(words: &[Bytes], step: Step) -> Result<(Options, &[Bytes]), Reply> {
         let is = |word: &Bytes, name: &str| word.eq_ignore_ascii_case(name.as_bytes());
         let is_option = |word: &&Bytes| Options::WORDS.iter().any(|name| is(word, name));
@@ -118,7 +118,7 @@ impl Options {
         Ok((Options { whose, change, counted, step }, pairs))
     }
 
-    /// The score that a member gets, if it is allowed one.
+    /// Returns a member's new score; `None` if the options forbid the change.
     fn score(&self, before: Option<f64>, given: f64) -> Result<Option<f64>, Reply> {
         let Some(before) = before else {
             return Ok((self.whose != Whose::OnlyKnown).then_some(given));
@@ -139,12 +139,12 @@ impl Options {
     }
 }
 
-/// What became of the members.
+/// The counts of members that a ZADD added and changed.
 #[derive(Default)]
 struct Tally {
     added: i64,
     changed: i64,
-    /// The score of the last one that was allowed one.
+    /// The score of the last member that the options allowed to be set.
     score: Option<f64>,
 }
 

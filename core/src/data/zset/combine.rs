@@ -1,11 +1,10 @@
-//! Several sorted sets as one: ZUNION, ZINTER, ZDIFF, and what stores or counts what comes of them.
+//! ZUNION, ZINTER, ZDIFF, their STORE variants, and ZINTERCARD.
 //!
-//! The rule (Redis 7.0, `t_zset.c: zunionInterDiffGenericCommand`): sets take part too, each member
-//! with a score of 1. In a union and an intersection each score is multiplied by the weight of its
-//! key; then the scores of a member are added up, or the least or the greatest of them is taken.
-//! What is no number becomes 0. The smaller sets come first, which matters to sums of fractions. In
-//! a difference, members keep the score that they have in the first set. The keys are looked up
-//! before the options are read.
+//! The rule (Redis 7.0, `t_zset.c: zunionInterDiffGenericCommand`): plain sets are accepted too,
+//! with a score of 1 for each member. In a union or intersection each score is multiplied by its
+//! key's weight, and a member's scores are aggregated by sum, minimum or maximum. NaN becomes 0.
+//! Smaller sets are processed first, which affects floating-point sums. In a difference, members
+//! keep their score from the first set. The keys are looked up before the options are parsed.
 
 use bytes::Bytes;
 
@@ -17,7 +16,7 @@ use crate::data::set::Set;
 use crate::data::string::WRITE_GROW;
 use crate::data::{Flags, KeyRule, KeySpec, KeyUse, Reply, Row, Spec, Value};
 
-/// What commands that show or count what comes of several keys have in common.
+/// The defaults for the specs of commands that return or count the result.
 const SHOW: Spec = Spec {
     arity: -3,
     flags: Flags::READONLY.with(Flags::MOVABLE_KEYS),
@@ -27,7 +26,7 @@ const SHOW: Spec = Spec {
     ..ZSET
 };
 
-/// What commands that store it have in common.
+/// The defaults for the specs of commands that store the result.
 const STORE: Spec = Spec {
     arity: -4,
     flags: WRITE_GROW.with(Flags::MOVABLE_KEYS).with(Flags::READS_OTHERS),
@@ -115,7 +114,7 @@ enum Operation {
     Difference,
 }
 
-/// What a call does with what comes of it.
+/// The use of the result: returned, stored or counted.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Target {
     Reply,
@@ -123,7 +122,7 @@ enum Target {
     Count,
 }
 
-/// The score that comes of two of a member.
+/// The AGGREGATE option: how two scores of a member are combined.
 #[derive(Clone, Copy)]
 enum Aggregate {
     Sum,
@@ -153,12 +152,12 @@ impl Aggregate {
     }
 }
 
-/// Infinities of different signs have no sum, and an infinity times zero is no number.
+/// Maps NaN to 0; it arises from adding opposite infinities or multiplying infinity by zero.
 fn number_or_zero(score: f64) -> f64 {
     if score.is_nan() { 0.0 } else { score }
 }
 
-/// What a key holds that takes part.
+/// The value of an input key: a sorted set or a plain set.
 #[derive(Clone)]
 enum Members {
     Scored(Zset),
@@ -195,18 +194,18 @@ struct Source {
     weight: f64,
 }
 
-/// A call, read.
+/// A parsed union, intersection or difference, with its inputs.
 struct Combined {
     operation: Operation,
     sources: Vec<Source>,
     aggregate: Aggregate,
     scores: Scores,
-    /// As many members are counted at most.
+    /// The LIMIT of ZINTERCARD.
     limit: usize,
 }
 
 impl Combined {
-    /// Reads the arguments from the number of keys on.
+    /// Parses the arguments from `numkeys` on, and looks up the inputs.
     fn read(
         call: &mut Call,
         args: &[Bytes],
@@ -278,7 +277,7 @@ impl Combined {
         Ok(())
     }
 
-    /// The members that come of it, in order.
+    /// Computes the resulting members, in sorted set order.
     fn members(mut self) -> Vec<Scored> {
         let mut members = match self.operation {
             Operation::Difference => self.difference(),
@@ -307,7 +306,7 @@ impl Combined {
             source.members.iter().map(weigh)
         });
         let mut all: Vec<Scored> = weighted.collect();
-        // Equal members stay in the order of their sets.
+        // The sort is stable, so equal members stay in the order of their inputs.
         all.sort_by(|one, other| one.member.cmp(&other.member));
         all.dedup_by(|next, one| {
             let is_same = one.member == next.member;

@@ -1,9 +1,9 @@
-//! Sorted sets: members in the order of their scores.
+//! The sorted set type.
 //!
-//! The rule (Redis 7.0, `t_zset.c: zsetAdd, zsetConvertToListpackIfNeeded`): members with the same
-//! score stand in the order of their bytes. A small sorted set is a `listpack`; with a member that
-//! is too long, or one member too many, it becomes a `skiplist`, and stays one. A listpack keeps
-//! whole numbers as integers, and so forgets that a zero was a minus zero.
+//! The rule (Redis 7.0, `t_zset.c: zsetAdd, zsetConvertToListpackIfNeeded`): members with equal
+//! scores are ordered bytewise. A small sorted set is a `listpack`; a member that is too long, or
+//! too many members, converts it to a `skiplist` for good. A listpack stores whole scores as
+//! integers, and so loses the sign of minus zero.
 
 pub(in crate::data) mod add;
 pub(in crate::data) mod combine;
@@ -29,13 +29,13 @@ use crate::data::sequence::{Item, Iter, Sequence};
 use crate::data::value::{Held, Kind};
 use crate::data::{Classes, Dialect, Group, KeySpec, Outcome, Reply, Sizes, Spec};
 
-/// What most rows of sorted sets have in common.
+/// The defaults for the specs of sorted set commands.
 const ZSET: Spec = Spec { keys: KeySpec::ONE, group: Group::SortedSet, ..Spec::BLANK };
 
 const RDB_SKIPLIST: u8 = 5;
 const RDB_LISTPACK: u8 = 17;
 
-/// A member and its score, which is a number.
+/// A member and its score, which is never NaN.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scored {
     pub score: f64,
@@ -43,11 +43,11 @@ pub struct Scored {
 }
 
 impl Scored {
-    /// How it stands to another one; zero and minus zero are equal.
+    /// Compares by score, then by member; zero and minus zero are equal.
     fn order(&self, score: f64, member: &[u8]) -> Ordering {
         let by_score = self.score.partial_cmp(&score).expect("a score is a number");
         by_score.then_with(|| {
-            // Both halves of a set share the bytes of a member: then nobody needs to read them.
+            // Both indexes share a member's bytes, so equal pointers save the comparison.
             let is_same = std::ptr::eq(&self.member[..], member);
             if is_same { Ordering::Equal } else { self.member[..].cmp(member) }
         })
@@ -55,14 +55,14 @@ impl Scored {
 }
 
 impl Item for Scored {
-    /// The bits of a number are in the order of numbers, but for the sign.
+    /// The score's bits, transformed so that they sort like the scores.
     fn rank(&self) -> u64 {
         rank_of(self.score)
     }
 }
 
 fn rank_of(score: f64) -> u64 {
-    // The sum of a minus zero and zero is zero.
+    // Adding zero turns minus zero into zero.
     let bits = (score + 0.0).to_bits();
     if bits >> 63 == 0 { bits | 1 << 63 } else { !bits }
 }
@@ -75,35 +75,36 @@ enum Form {
 }
 
 impl Form {
-    /// That of a new sorted set with so many members, the longest of which has this length.
+    /// Returns the encoding of a new sorted set with `count` members, the longest of `longest`
+    /// bytes.
     fn of(count: usize, longest: usize, sizes: &Sizes) -> Form {
         let is_small =
             count as u64 <= sizes.zset_entries && longest as u64 <= sizes.zset_value_bytes;
         if is_small { Form::Listpack } else { Form::Skiplist }
     }
 
-    /// What is left of a score that is stored in this form.
+    /// Returns `score` as this encoding stores it.
     fn stored(self, score: f64) -> f64 {
         match self {
-            // The sum of a minus zero and zero is zero.
+            // Adding zero turns minus zero into zero.
             Form::Listpack => score + 0.0,
             Form::Skiplist => score,
         }
     }
 }
 
-/// The members of a sorted set, with their scores.
+/// A Redis sorted set.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Zset {
-    /// In the order of their scores.
+    /// The members, ordered by score.
     ranked: Sequence<Scored>,
-    /// The same members in the order in which scans go through a table.
+    /// The score of each member, in scan order.
     scores: Sequence<Named<f64>>,
     form: Form,
 }
 
 impl Zset {
-    /// One with these members, which are all different.
+    /// Builds a sorted set from distinct members.
     fn of(mut members: Vec<Scored>, sizes: &Sizes) -> Zset {
         let longest = members.iter().map(|one| one.member.len()).max().unwrap_or(0);
         let form = Form::of(members.len(), longest, sizes);
@@ -124,13 +125,13 @@ impl Zset {
         Some(*score)
     }
 
-    /// Gives a member a score, which must be a number; the one that it had.
+    /// Sets a member's score, which must not be NaN; returns the previous one.
     pub fn set(&mut self, member: &Bytes, score: f64, sizes: &Sizes) -> Option<f64> {
         self.change(member, sizes, |before| (Some(score), before))
     }
 
-    /// Gives a member the score that `choose` makes of the one that it has, if it makes any; and
-    /// what it says besides.
+    /// Calls `choose` with the member's current score and sets the score it returns, if any;
+    /// returns its second result.
     pub fn change<R>(
         &mut self,
         member: &Bytes,
@@ -161,14 +162,14 @@ impl Zset {
         said
     }
 
-    /// Takes a member out; the score that it had.
+    /// Removes a member and returns its score.
     pub fn remove(&mut self, member: &[u8]) -> Option<f64> {
         let (member, score) = self.scores.take(member)?.into_entry();
         leave(&mut self.ranked, score, &member);
         Some(score)
     }
 
-    /// Takes the members at these ranks out.
+    /// Removes and returns the members in a range of ranks.
     fn take(&mut self, ranks: Range<usize>) -> Vec<Scored> {
         let taken: Vec<Scored> = self.range(ranks.clone()).cloned().collect();
         self.ranked.remove_range(ranks);
@@ -178,20 +179,19 @@ impl Zset {
         taken
     }
 
-    /// Where a member with this score is, or would be, counted from the least.
+    /// Returns the rank that `member` has, or would have, with `score`.
     fn place(&self, score: f64, member: &[u8]) -> usize {
         let found = self.ranked.search_rank(rank_of(score), |known| known.order(score, member));
         found.unwrap_or_else(|place| place)
     }
 
-    /// How many members have less than a member, and its score.
+    /// Returns a member's ascending rank and its score.
     pub fn rank(&self, member: &[u8]) -> Option<(usize, f64)> {
         let (member, score) = self.scores.named(member)?.entry();
         Some((self.place(*score, member), *score))
     }
 
-    /// How many members come before the first of which this does not hold; it holds of the first
-    /// ones only.
+    /// Returns the number of leading members that satisfy `holds`, like `partition_point`.
     pub fn count_while(&self, holds: impl Fn(&Scored) -> bool) -> usize {
         let found = self
             .ranked
@@ -199,17 +199,17 @@ impl Zset {
         found.unwrap_or_else(|place| place)
     }
 
-    /// All members, from the least score to the greatest.
+    /// Iterates over the members by ascending score.
     pub fn iter(&self) -> Iter<'_, Scored> {
         self.ranked.iter()
     }
 
-    /// The members at these ranks.
+    /// Iterates over the members in a range of ranks.
     pub fn range(&self, ranks: Range<usize>) -> Iter<'_, Scored> {
         self.ranked.range(ranks)
     }
 
-    /// Takes the large form for good, whatever the size.
+    /// Converts to the `skiplist` encoding for good, whatever the size.
     pub fn become_skiplist(&mut self) {
         self.form = Form::Skiplist;
     }
@@ -222,18 +222,18 @@ impl Zset {
     }
 }
 
-/// Takes a member with this score out of the ranks.
+/// Removes a member with the given score from the by-score index.
 fn leave(ranked: &mut Sequence<Scored>, score: f64, member: &[u8]) -> Scored {
     let left = ranked.take_rank(rank_of(score), |known| known.order(score, member));
     left.expect("who has a score has a rank")
 }
 
-/// Puts members in the order of a sorted set.
+/// Sorts members by score, then bytewise.
 fn sort_scored(members: &mut [Scored]) {
     members.sort_by(|one, other| one.order(other.score, &other.member));
 }
 
-/// A score as a listpack keeps it (`util.c: double2ll`).
+/// Formats a score as a listpack stores it (`util.c: double2ll`).
 fn packed_score(score: f64, dialect: &Dialect) -> String {
     const WHOLE_MAX: f64 = (i64::MAX / 2) as f64;
     if score.abs() <= WHOLE_MAX && score.fract() == 0.0 {
@@ -242,17 +242,17 @@ fn packed_score(score: f64, dialect: &Dialect) -> String {
     dialect.double(score)
 }
 
-/// From which end members are counted.
+/// The order in which members are ranked or returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Direction {
-    /// The least score comes first.
+    /// The lowest score comes first.
     Up,
-    /// The greatest score comes first.
+    /// The highest score comes first.
     Down,
 }
 
 impl Direction {
-    /// Members that go up, in this direction.
+    /// Reorders ascending `members` into this direction.
     fn turn(self, mut members: Vec<Scored>) -> Vec<Scored> {
         if self == Direction::Down {
             members.reverse();
@@ -261,14 +261,14 @@ impl Direction {
     }
 }
 
-/// Whether members are shown with their scores.
+/// Whether a reply includes the scores (WITHSCORES).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Scores {
     Hidden,
     Shown,
 }
 
-/// A list of members; with scores, RESP2 has one list of all, and RESP3 one of pairs.
+/// Builds a reply of members; with scores it is flat in RESP2 and a list of pairs in RESP3.
 fn list(members: Vec<Scored>, scores: Scores) -> Reply {
     let members = members.into_iter();
     match scores {
@@ -281,8 +281,8 @@ fn pair(one: Scored) -> (Reply, Reply) {
     (Reply::Bulk(one.member), Reply::Double(one.score))
 }
 
-/// Stores what came of a call under a key, in the place of whatever was there; if it is nothing,
-/// the key goes (`zunionInterDiffGenericCommand`, `zrangeResultFinalizeStore`).
+/// Overwrites `key` with a result, or deletes it if the result is empty
+/// (`zunionInterDiffGenericCommand`, `zrangeResultFinalizeStore`).
 pub(in crate::data) fn store(
     call: &mut Call,
     key: &Bytes,
@@ -324,7 +324,7 @@ impl Kind for Zset {
         }
     }
 
-    /// A skip list is written from its greatest member to its least, so that it is read faster.
+    /// Writes a skiplist from its last member to its first, which makes loading faster.
     fn save(&self, file: &mut Vec<u8>) {
         match self.form {
             Form::Listpack => encode_string(&self.packed(), file),
@@ -363,8 +363,8 @@ impl Kind for Zset {
 
 impl Zset {
     fn memory_by(&self, samples: usize) -> usize {
-        /// The heads of the two halves, an entry of the table, and a node of the
-        /// list with as many levels as it has on average.
+        /// The headers of the dict and the skiplist and, below, a dict entry plus a skiplist node
+        /// of average height.
         const HEADS: usize = 16 + 56 + 32 + 544;
         const ENTRY: usize = 24 + 48;
         match self.form {

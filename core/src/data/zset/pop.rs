@@ -1,10 +1,9 @@
-//! Taking the least or the greatest members out: ZPOPMIN, ZPOPMAX, ZMPOP, and the calls that wait
-//! for somebody to be there.
+//! ZPOPMIN, ZPOPMAX, ZMPOP and their blocking variants.
 //!
-//! The rule (Redis 7.0, `t_zset.c: genericZpopCommand, blockingGenericZpopCommand`): of several
-//! keys, the first that is there gives members. Replicas are told ZPOPMIN or ZPOPMAX of that key,
-//! with as many members as there were. The answer to ZPOPMIN has pairs in RESP3, but only if a
-//! count was given; ZMPOP always has pairs, and the key before them.
+//! The rule (Redis 7.0, `t_zset.c: genericZpopCommand, blockingGenericZpopCommand`): with several
+//! keys, members are popped from the first that exists. The command is propagated as ZPOPMIN or
+//! ZPOPMAX on that key, with the number actually popped. The ZPOPMIN reply has pairs in RESP3 only
+//! if a count was given; ZMPOP always replies with the key and then pairs.
 
 use bytes::Bytes;
 
@@ -15,7 +14,7 @@ use crate::data::number::count_argument;
 use crate::data::string::WRITE_FAST;
 use crate::data::{Classes, Flags, KeyRule, KeySpec, KeyUse, Outcome, Reply, Row, Spec};
 
-/// What ZPOPMIN and ZPOPMAX have in common.
+/// The defaults for the specs of ZPOPMIN and ZPOPMAX.
 const POP: Spec = Spec {
     arity: -2,
     flags: WRITE_FAST,
@@ -25,7 +24,7 @@ const POP: Spec = Spec {
     ..ZSET
 };
 
-/// What BZPOPMIN and BZPOPMAX have in common.
+/// The defaults for the specs of BZPOPMIN and BZPOPMAX.
 const POP_OR_WAIT: Spec = Spec {
     arity: -3,
     flags: WRITE_FAST.with(Flags::NOSCRIPT).with(Flags::BLOCKING),
@@ -97,7 +96,7 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// Takes up to `count` members out, the one at this end first; nothing if there is no such key.
+/// Pops up to `count` members, in the order `from`; `None` if the key is missing.
 fn pop(
     call: &mut Call,
     key: &Bytes,
@@ -123,7 +122,7 @@ fn pop(
     Ok(popped)
 }
 
-/// The call that does to a replica what was done here.
+/// Builds the ZPOPMIN or ZPOPMAX to propagate.
 fn told(key: &Bytes, from: Direction, count: Option<usize>) -> Vec<Bytes> {
     let name = match from {
         Direction::Up => "ZPOPMIN",
@@ -133,7 +132,7 @@ fn told(key: &Bytes, from: Direction, count: Option<usize>) -> Vec<Bytes> {
     [Bytes::from(name), key.clone()].into_iter().chain(count).collect()
 }
 
-/// A member and its score as two elements of a list.
+/// Returns a member and its score as two reply elements.
 fn flat(one: Scored) -> [Reply; 2] {
     pair(one).into()
 }
@@ -167,7 +166,7 @@ fn pop_or_wait(call: &mut Call, from: Direction) -> Done {
     Ok(call.wait(keys, until_ms, Reply::NullArray))
 }
 
-/// What ZMPOP and BZMPOP are to take.
+/// The parsed arguments of ZMPOP or BZMPOP.
 struct Wanted<'a> {
     keys: &'a [Bytes],
     from: Direction,
@@ -175,7 +174,7 @@ struct Wanted<'a> {
 }
 
 impl Wanted<'_> {
-    /// Reads the arguments from the number of keys on.
+    /// Parses the arguments from `numkeys` on.
     fn read(args: &[Bytes]) -> Result<Wanted<'_>, Reply> {
         let len = count_argument(&args[0], 1, "numkeys should be greater than 0")?;
         let (keys, rest) = args[1..].split_at_checked(len).ok_or_else(Reply::syntax_error)?;
@@ -199,7 +198,7 @@ impl Wanted<'_> {
         Ok(Wanted { keys, from, count })
     }
 
-    /// Takes members of the first of these keys that is there.
+    /// Pops from the first of `keys` that exists; `None` if none does.
     fn pop(&self, call: &mut Call, keys: &[Bytes]) -> Result<Option<Outcome>, Reply> {
         for key in keys {
             if let Some(popped) = pop(call, key, self.from, self.count)? {

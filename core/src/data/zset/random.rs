@@ -1,7 +1,8 @@
-//! Members at random: ZRANDMEMBER.
+//! ZRANDMEMBER.
 //!
-//! The rule (Redis 7.0, `t_zset.c: zrandmemberCommand, zrandmemberWithCountCommand`): as HRANDFIELD
-//! does with fields. All members come with the greatest score first.
+//! The rule (Redis 7.0, `t_zset.c: zrandmemberCommand, zrandmemberWithCountCommand`): it samples
+//! members as HRANDFIELD samples fields. If all members are returned, the highest score comes
+//! first.
 
 use super::{Direction, Scored, Scores, ZSET, Zset, list};
 use crate::data::execute::{Call, Done};

@@ -1,9 +1,9 @@
-//! Parts of a sorted set in their order: ZRANGE and its older forms, ZRANGESTORE.
+//! ZRANGE, its older variants, and ZRANGESTORE.
 //!
-//! The rule (Redis 7.0, `t_zset.c: zrangeGenericCommand`): what the name of an older command says
-//! of the range and the direction, ZRANGE is told by options, each of them once. Backwards, the
-//! greatest score or text comes first among the arguments too; ranks are then counted from the
-//! greatest score. The options are checked first, then the two ends, and last the key.
+//! The rule (Redis 7.0, `t_zset.c: zrangeGenericCommand`): the range type and direction, which the
+//! older commands have in their names, are options of ZRANGE, each allowed once. In reverse, the
+//! maximum score or string is the first argument, and ranks count from the highest score. The
+//! options are checked first, then the two bounds, then the key.
 
 use bytes::Bytes;
 
@@ -14,7 +14,7 @@ use crate::data::number::integer_argument;
 use crate::data::string::WRITE_GROW;
 use crate::data::{Flags, KeySpec, KeyUse, Reply, Row, Spec};
 
-/// What commands that show a range have in common.
+/// The defaults for the specs of commands that return a range.
 const RANGE: Spec = Spec { arity: -4, flags: Flags::READONLY, uses: &[KeyUse::READS], ..ZSET };
 
 pub(in crate::data) const ROWS: &[Row] = &[
@@ -94,14 +94,14 @@ pub(in crate::data) const ROWS: &[Row] = &[
     },
 ];
 
-/// What becomes of the members that are found.
+/// The use of the result: returned or stored.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Target {
     Reply,
     Key,
 }
 
-/// What the name of a command and its options say of a range; nothing is said twice.
+/// The range options, from the command's name and its arguments; neither may set one twice.
 #[derive(Clone, Copy)]
 struct Options {
     by: Option<By>,
@@ -111,7 +111,7 @@ struct Options {
 }
 
 impl Options {
-    /// Those of a command whose name says nothing.
+    /// The initial options of ZRANGE and ZRANGESTORE, whose names imply none.
     const OPEN: Options =
         Options { by: None, direction: None, scores: Scores::Hidden, limit: Limit::NONE };
 
@@ -139,8 +139,8 @@ impl Options {
     }
 }
 
-/// Finds the members that a call means, whose arguments begin with the key, and says whether their
-/// scores are to be shown.
+/// Parses `args`, which start with the key. Returns the members in the range and whether to include
+/// their scores.
 fn find(
     call: &mut Call,
     args: &[Bytes],

@@ -1,8 +1,8 @@
-//! Looking at members: how many there are, their scores and their ranks.
+//! Commands that read a sorted set: ZCARD, ZSCORE, ZRANK, ZCOUNT, ZSCAN and others.
 //!
-//! The rule (Redis 7.0, `t_zset.c`): the member with the least score has rank 0, or for ZREVRANK
-//! the one with the greatest. Who is not there has neither a score nor a rank. ZSCAN gives the
-//! scores as they are kept (`db.c: scanGenericCommand`).
+//! The rule (Redis 7.0, `t_zset.c`): rank 0 is the member with the lowest score, or for ZREVRANK
+//! the highest. A missing member has neither a score nor a rank. ZSCAN returns scores as they are
+//! stored (`db.c: scanGenericCommand`).
 
 use super::span::{By, Span};
 use super::{Direction, Form, Scored, ZSET, Zset, packed_score};
@@ -12,10 +12,10 @@ use crate::data::sequence::named::Named;
 use crate::data::string::READ_FAST;
 use crate::data::{Dialect, Group, KeyUse, Reply, Row, Spec, format_double};
 
-/// What commands that look at a sorted set have in common.
+/// The defaults for the specs of commands that read a sorted set.
 const READ: Spec = Spec { arity: 3, flags: READ_FAST, uses: &[KeyUse::LOOKS_AT], ..ZSET };
 
-/// What commands that count a range have in common.
+/// The defaults for the specs of ZCOUNT and ZLEXCOUNT.
 const COUNT: Spec = Spec { arity: 4, usage: "key min max", uses: &[KeyUse::READS], ..READ };
 
 pub(in crate::data) const ROWS: &[Row] = &[
@@ -140,7 +140,7 @@ fn count(call: &mut Call, by: By) -> Done {
     Ok(Reply::Integer(count as i64).into())
 }
 
-/// ZRANK and ZREVRANK since Redis 7.2.
+/// ZRANK and ZREVRANK with the WITHSCORE option, added in Redis 7.2.
 pub(in crate::data) const WITH_SCORE: &[Row] = &[
     Row {
         spec: Spec {

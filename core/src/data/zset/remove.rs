@@ -1,7 +1,7 @@
-//! Members go: one by one, or a range of them.
+//! ZREM and the ZREMRANGEBY commands.
 //!
-//! The rule (Redis 7.0, `t_zset.c: zremCommand, zremrangeGenericCommand`): a call is told to
-//! replicas as it is if it took anything out; with the last member the key goes.
+//! The rule (Redis 7.0, `t_zset.c: zremCommand, zremrangeGenericCommand`): a command is propagated
+//! verbatim if it removed anything; the key is deleted with its last member.
 
 use super::span::{By, Span};
 use super::{ZSET, Zset};
@@ -9,7 +9,7 @@ use crate::data::execute::{Call, Done};
 use crate::data::string::WRITE_FAST;
 use crate::data::{Classes, Flags, KeyUse, Reply, Row, Spec};
 
-/// What commands that take a range out have in common.
+/// The defaults for the specs of commands that remove a range.
 const RANGE: Spec =
     Spec { arity: 4, flags: Flags::WRITE, usage: "key min max", uses: &[KeyUse::SHRINKS], ..ZSET };
 
@@ -69,7 +69,8 @@ fn remove_range(call: &mut Call, by: By, event: &'static str) -> Done {
     remove(call, event, |zset| zset.take(span.all_ranks(zset)).len())
 }
 
-/// Changes a sorted set by a function that says how many members it took out.
+/// Runs `take`, which returns the number of members it removed, on the command's sorted set, and
+/// replies with that number.
 fn remove(call: &mut Call, event: &'static str, take: impl FnOnce(&mut Zset) -> usize) -> Done {
     let key = &call.args[1];
     let count = call.change(key, |zset| Ok(take(zset)))?.unwrap_or(0);

@@ -1,18 +1,18 @@
-//! Which part of a sorted set is meant: by rank, by score, or by letters.
+//! Sorted set ranges: by rank, by score, or lexicographic.
 //!
 //! The rule (Redis 7.0, `t_zset.c: zslParseRange, zslParseLexRange, genericZrangebyscoreCommand,
-//! genericZrangebylexCommand`): ranks count from 0, and negative ones from the end. A score or a
-//! text belongs to the range that it ends, unless a `(` stands before it; a text that does has a
-//! `[`, and `-` and `+` are before and behind all texts. LIMIT leaves members out and then takes so
-//! many; to leave out less than none leaves out all, and to take less than none takes all.
+//! genericZrangebylexCommand`): ranks count from 0, and negative ones from the end. A bound is
+//! exclusive if it starts with `(`; an inclusive string bound starts with `[`, and `-` and `+` are
+//! below and above all strings. LIMIT skips `offset` members and takes `count`; a negative offset
+//! selects nothing, and a negative count everything.
 //!
-//! The idea: each end of a range is a [`Cut`] between two members, and a search finds it.
+//! Each bound is modelled as a [`Cut`] between two members, and found by binary search.
 //!
-//! Letters are in order only where all members have the same score. Where they do not, a real
-//! server goes from the first member that is behind the first cut, whatever comes next, to the
-//! first that is behind the other. We give the same members, and get there by a search for each
-//! score. In a large sorted set like that, what a real one gives depends on how it built its skip
-//! list, and nobody can give the same.
+//! Members are in lexicographic order only if all have the same score. Otherwise a real server
+//! starts at the first member past the lower bound and continues, whatever follows, up to the first
+//! past the upper bound. We return the same members, with one search per distinct score. For a
+//! large sorted set of that kind, a real server's result depends on how its skiplist was built, and
+//! cannot be reproduced.
 
 use std::ops::Range;
 
@@ -23,7 +23,7 @@ use crate::data::double::read_double;
 use crate::data::number::integer_argument;
 use crate::data::{Reply, c_text};
 
-/// What ranges go by.
+/// The type of a range: by rank, by score or lexicographic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum By {
     Rank,
@@ -31,14 +31,14 @@ pub(super) enum By {
     Letters,
 }
 
-/// A part of a sorted set.
+/// A parsed range of a sorted set.
 pub(super) enum Span {
-    /// The first and the last rank.
+    /// The first and last rank, inclusive; negative ones count from the end.
     Ranks(i64, i64),
     Between(Cut, Cut),
 }
 
-/// A place between two members, or before or behind all of them.
+/// A range bound, as a position between two members or beyond all of them.
 pub(super) enum Cut {
     First,
     Last,
@@ -46,14 +46,14 @@ pub(super) enum Cut {
     Text(Bytes, Side),
 }
 
-/// On which side of a score or a text a cut is.
+/// The side of a score or string on which a bound lies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Side {
     Before,
     Behind,
 }
 
-/// Which end of a range is read.
+/// The lower or upper bound of a range.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum End {
     Least,
@@ -61,7 +61,7 @@ enum End {
 }
 
 impl End {
-    /// The side of the cut at this end, if what stands there belongs to the range.
+    /// The side on which this bound lies if it is inclusive.
     fn closed(self) -> Side {
         match self {
             End::Least => Side::Before,
@@ -77,7 +77,7 @@ impl End {
     }
 }
 
-/// How many members of a range are left out, and how many are then taken.
+/// The LIMIT option: the number of members to skip, and to take.
 #[derive(Clone, Copy)]
 pub(super) struct Limit {
     pub offset: i64,
@@ -89,7 +89,7 @@ impl Limit {
 }
 
 impl Span {
-    /// Reads the two ends of a range, the least first.
+    /// Parses the lower and the upper bound of a range.
     pub fn read(by: By, least: &Bytes, greatest: &Bytes) -> Result<Span, Reply> {
         let between = |read: fn(&Bytes, End) -> Option<Cut>, error| {
             let cuts = read(least, End::Least).zip(read(greatest, End::Greatest));
@@ -102,7 +102,7 @@ impl Span {
         }
     }
 
-    /// The ranks that are meant, counted from the least score whatever the direction is.
+    /// Resolves the range to ranks, which count from the lowest score in either direction.
     pub fn ranks(&self, zset: &Zset, direction: Direction, limit: Limit) -> Range<usize> {
         let ranks = match self {
             Span::Ranks(start, stop) => ranks_in(zset.len(), *start, *stop, direction),
@@ -111,7 +111,7 @@ impl Span {
         ranks.unwrap_or(0..0)
     }
 
-    /// The same, from the least score on and without a limit.
+    /// Resolves the range to ascending ranks, without a limit.
     pub fn all_ranks(&self, zset: &Zset) -> Range<usize> {
         self.ranks(zset, Direction::Up, Limit::NONE)
     }
@@ -129,7 +129,7 @@ fn ranks_in(len: usize, start: i64, stop: i64, direction: Direction) -> Option<R
 }
 
 impl Cut {
-    /// Reads a score as C's `strtod` does, with spaces before it. Nothing at all is zero.
+    /// Parses a score bound with `strtod`, which allows leading spaces. The empty string is zero.
     fn of_score(text: &Bytes, end: End) -> Option<Cut> {
         let text = c_text(text, text.len());
         let (side, number) = match text {
@@ -151,7 +151,7 @@ impl Cut {
         }
     }
 
-    /// Whether it is behind a member.
+    /// Whether the bound lies after the member `one`.
     fn is_behind(&self, one: &Scored) -> bool {
         match self {
             Cut::First => false,
@@ -164,7 +164,7 @@ impl Cut {
     }
 }
 
-/// The members of a sorted set between two cuts.
+/// A score or lexicographic range, bound to a sorted set.
 struct Cuts<'a> {
     zset: &'a Zset,
     from: &'a Cut,
@@ -194,7 +194,7 @@ impl Cuts<'_> {
         }
     }
 
-    /// The first rank from this one on whose member is behind a cut.
+    /// Returns the first rank from `rank` on whose member lies after `cut`.
     fn next(&self, cut: &Cut, mut rank: usize) -> usize {
         while let Some(score) = self.score_at(rank) {
             rank = rank.max(self.count_before(cut, score));
@@ -205,7 +205,7 @@ impl Cuts<'_> {
         rank
     }
 
-    /// The end of the ranks up to this one whose last member is before a cut.
+    /// Returns the greatest exclusive end, up to `end`, whose last member lies before `cut`.
     fn previous(&self, cut: &Cut, mut end: usize) -> usize {
         let score_before = |end: usize| self.score_at(end.checked_sub(1)?);
         while let Some(score) = score_before(end) {
@@ -221,8 +221,8 @@ impl Cuts<'_> {
         self.zset.ranked.get(rank).map(|one| one.score)
     }
 
-    /// How many members are before a cut; if only those with the same score are in order, those
-    /// with this score and a lower one.
+    /// Counts the members before `cut`. If members are ordered only within each score, counts those
+    /// with a lower score plus those of `score` that are before `cut`.
     fn count_before(&self, cut: &Cut, score: f64) -> usize {
         let is_asked = |one: &Scored| one.score == score || self.is_in_order();
         self.zset.count_while(|one| match is_asked(one) {
@@ -231,7 +231,7 @@ impl Cuts<'_> {
         })
     }
 
-    /// Whether one search finds a cut, or at least does not find less than a real server does.
+    /// Whether a single binary search finds a bound, or at least does no worse than a real server.
     fn is_in_order(&self) -> bool {
         matches!(self.from, Cut::Score(..)) || self.zset.form == Form::Skiplist
     }
@@ -264,7 +264,7 @@ mod tests {
         ]);
     }
 
-    /// As the real server answers, though nothing of it can be relied on.
+    /// The expected replies come from a real server, although Redis leaves them unspecified.
     #[test]
     fn letters_out_of_order_are_gone_through_from_the_first_that_fits() {
         Server::master().replies(&[
