@@ -1,14 +1,15 @@
-//! Taking slots that nobody owns, and letting go of slots, by command.
+//! CLUSTER ADDSLOTS, DELSLOTS, their RANGE variants, and FLUSHSLOTS.
 //!
 //! The rule (Redis 7.0, `cluster.c: clusterCommand, checkSlotAssignmentsOrReply,
-//! clusterUpdateSlots`): slots are all read before any is looked at, ranges are read and looked at
-//! one after the other; all are looked at before any changes. A slot that is added must have no
-//! owner, one that is deleted must have one, whoever it is; none may be named twice. Either way the
-//! slot is importing no longer. Whether keys are in the slot, and whether the node is a master, is
-//! not asked; only FLUSHSLOTS, which lets go of all slots of this node, wants it to have no keys.
+//! clusterUpdateSlots`): a list of slots is parsed completely before any is validated, while ranges
+//! are parsed and validated one at a time; all slots are validated before any changes. An added
+//! slot must be unassigned, a deleted one must be assigned (to any node), and none may be given
+//! twice. Either way its importing state is cleared. Neither keys in the slot nor the node's role
+//! are checked; only FLUSHSLOTS, which unassigns all of this node's slots, requires an empty
+//! keyspace.
 //!
-//! Nobody is told that a slot was let go of: the others see that its owner claims it no longer,
-//! keep it bound to that owner, and let anybody else claim it.
+//! A deletion is not announced: other nodes see that the owner no longer claims the slot, keep it
+//! bound to that owner, and let any other node claim it.
 
 use bytes::Bytes;
 
@@ -47,22 +48,22 @@ const fn of_ranges(name: &'static str, summary: &'static str) -> Spec {
     spec(name, -4, "start-slot end-slot [start-slot end-slot ...]", summary).since("7.0.0")
 }
 
-/// What happens to the slots that a call names.
+/// Whether a command assigns or unassigns its slots.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Change {
     Add,
     Delete,
 }
 
-/// Slots that are read together, and looked at before the next are read.
+/// Slots that are parsed together and validated before the next batch, or their parse error.
 type Group = Result<Vec<Slot>, Reply>;
 
-/// The slots of a call that names each.
+/// Parses the arguments of ADDSLOTS or DELSLOTS as a single batch.
 fn listed(args: &[Bytes]) -> Vec<Group> {
     vec![args[2..].iter().map(|arg| parse_slot(arg)).collect()]
 }
 
-/// The slots of a call that names ranges.
+/// Parses the arguments of ADDSLOTSRANGE or DELSLOTSRANGE, one batch per range.
 fn ranged(args: &[Bytes]) -> Vec<Group> {
     if args.len() % 2 == 1 {
         let name = String::from_utf8_lossy(&args[1]).to_ascii_lowercase();
@@ -93,7 +94,7 @@ fn flush_slots(member: &mut Member, _: ConnId, _: &[Bytes], server: &mut Server)
 }
 
 impl Member {
-    /// Takes the slots, or lets go of them; all or none.
+    /// Assigns the slots to this node, or unassigns them; all or none.
     fn change_slots(&mut self, change: Change, groups: Vec<Group>, server: &mut Server) -> Replied {
         let named = self.check_slots(change, groups)?;
         for slot in named.iter() {
@@ -107,7 +108,7 @@ impl Member {
         Ok(Reply::ok())
     }
 
-    /// The slots as a set, if each of them may change.
+    /// Validates all slots and returns them as a set (`checkSlotAssignmentsOrReply`).
     fn check_slots(&self, change: Change, groups: Vec<Group>) -> Result<SlotSet, Reply> {
         let mut named = SlotSet::default();
         for group in groups {

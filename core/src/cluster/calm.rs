@@ -1,11 +1,10 @@
-//! Calm: a node that would do nothing but exchange heartbeats.
+//! Quiescence: support for fast-forwarding a node that only exchanges heartbeats.
 //!
-//! The problem: most of the time nothing happens in a cluster, and it takes the most messages. The
-//! idea: as long as all nodes are calm and no header holds news, a heartbeat changes a few times in
-//! the tables of the two that exchange it, and nothing else. Whoever keeps these times meanwhile
-//! (`world::lull`) may spare the nodes the messages. Here a node says whether it is calm, keeps its
-//! own house, and gives out the times and takes them back. What each rule of the protocol would do
-//! with a message without news, which is nothing, is asked here condition by condition.
+//! An idle cluster produces most of a run's messages. While all nodes are quiescent and no header
+//! carries new information, a heartbeat only updates a few timestamps in the tables of its two
+//! nodes. The world can then track these timestamps itself and skip the messages. This module
+//! reports whether a node is quiescent, and exports and restores its timestamps. It checks,
+//! condition by condition, that each protocol rule would ignore such a heartbeat.
 
 use std::sync::Arc;
 
@@ -16,39 +15,43 @@ use crate::port::bus::{Header, Health, Manual};
 use crate::server::Server;
 use crate::words::{Addr, ConnId};
 
-/// What the messages of a peer leave behind, in ms of this node's clock.
+/// The per-peer state that heartbeats update. Times are in ms of this node's clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Times {
-    /// 0 if none is pending.
+    /// When the pending ping was sent; 0 if none is pending.
     pub ping_sent_ms: u64,
+    /// When the last pong was received.
     pub pong_received_ms: u64,
+    /// When any data was last received from the peer.
     pub heard_ms: u64,
-    /// How far the peer said that it was in its stream.
+    /// The replication offset that the peer last reported.
     pub offset: u64,
 }
 
-/// What a tick left to be done for whoever keeps the times.
+/// The heartbeat work of one `clusterCron` run, which the world performs during fast-forward.
 #[derive(Clone, Debug)]
 pub struct Round {
-    /// What the node says of itself from now on.
+    /// The header of the node's messages from now on.
     pub header: Arc<Header>,
-    /// Whether a random peer is to be pinged.
+    /// Whether a random peer is pinged in this run (once a second).
     pub pings_one: bool,
-    /// Whose last pong is older is to be pinged, too.
+    /// Peers whose last pong is older than this time are also pinged.
     pub old_ms: u64,
 }
 
-/// How many heartbeats a node has sent and received: pings, and pongs.
+/// The heartbeats that a node sent and received during fast-forward.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Exchanged {
+    /// The numbers of pings and pongs sent, in this order.
     pub sent: [u32; 2],
+    /// The numbers of pings and pongs received, in this order.
     pub received: [u32; 2],
 }
 
 impl Member {
-    /// Whether nothing is under way or doubted here, and nobody waits: then this node takes a
-    /// message without news in and does nothing but answer it, and a tick does nothing but its
-    /// rounds and pings. Whoever adds a rule to either asks here whether it may apply.
+    /// Whether the node is quiescent: no failure is suspected and nothing is in progress or
+    /// pending. Then it only replies to heartbeats, and its cron only sends pings. Any new rule in
+    /// message handling or the cron must be reflected here.
     pub fn is_calm(&self, server: &Server) -> bool {
         let odd = Flags::PFAIL.with(Flags::FAIL).with(Flags::HANDSHAKE);
         let odd = odd.with(Flags::NOADDR).with(Flags::MEET);
@@ -68,12 +71,12 @@ impl Member {
             && !self.peers.me().addr.ip.is_unspecified()
     }
 
-    /// The rows of all known nodes, itself first.
+    /// The indices of all known nodes, this node first.
     pub fn known(&self) -> &[PeerIdx] {
         self.peers.indices()
     }
 
-    /// What the messages of a peer have left behind.
+    /// Returns a peer's heartbeat timestamps and replication offset.
     pub fn times(&self, row: PeerIdx) -> Times {
         let (peer, cold) = (&self.peers[row], self.peers.cold(row));
         Times {
@@ -84,7 +87,7 @@ impl Member {
         }
     }
 
-    /// The messages of a peer have left this behind.
+    /// Restores a peer's heartbeat timestamps and replication offset after a fast-forward.
     pub fn set_times(&mut self, row: PeerIdx, times: Times) {
         self.peers.refresh(row, times.pong_received_ms);
         self.peers.ping(row, times.ping_sent_ms);
@@ -92,14 +95,14 @@ impl Member {
         self.peers.hear_offset(row, times.offset);
     }
 
-    /// The link to a peer, if it is up.
+    /// The outbound link to a peer, if it is up.
     pub fn link_to(&self, row: PeerIdx) -> Option<ConnId> {
         let link = self.peers[row].link?;
         let is_up = matches!(self.links.get(link), Some(Link::ToPeer { state: LinkState::Up, .. }));
         is_up.then_some(link)
     }
 
-    /// Whether an accepted link is the one from a peer, or will be once the peer speaks on it.
+    /// Whether an accepted link is a peer's inbound link, or will be once the peer sends on it.
     pub fn is_link_from(&self, row: PeerIdx, link: ConnId) -> bool {
         let Some(Link::FromPeer { peer, from, .. }) = self.links.get(link) else { return false };
         let known = self.peers.cold(row).inbound;
@@ -110,16 +113,15 @@ impl Member {
         fits && *from == self.peers[row].addr.ip
     }
 
-    /// A peer has spoken on the link that it has opened.
+    /// Makes `link` the peer's inbound link, as receiving a message on it would.
     pub fn hear_on(&mut self, row: PeerIdx, link: ConnId, server: &mut Server) {
         if self.peers.cold(row).inbound != Some(link) {
             self.tie_inbound(link, row, server);
         }
     }
 
-    /// Whether a heartbeat with this header would change what this node believes of the peer that
-    /// sends it, or bring anything else about: the rules of `receive` that look at a header, in
-    /// their order.
+    /// Whether a heartbeat with this header would change this node's view of the sender, or have
+    /// any other effect. Mirrors the header checks of `on_message`, in their order.
     pub fn has_news(&self, row: PeerIdx, header: &Header) -> bool {
         let (me, peer, cold) = (self.peers.me(), &self.peers[row], self.peers.cold(row));
         let ip = if header.addr.ip.is_unspecified() { peer.addr.ip } else { header.addr.ip };
@@ -144,7 +146,7 @@ impl Member {
             || cold.seldom().shard != header.shard
     }
 
-    /// What a tick left to be done for whoever keeps the times.
+    /// Returns the heartbeat work of this cron run, for the world to perform during fast-forward.
     pub fn round(&mut self, server: &Server) -> Round {
         Round {
             header: self.shared_header(server),
@@ -153,7 +155,7 @@ impl Member {
         }
     }
 
-    /// Others have received and sent for this node.
+    /// Adds the heartbeats exchanged during a fast-forward to the message counters.
     pub fn count(&mut self, exchanged: &Exchanged) {
         self.counters.add(exchanged);
     }

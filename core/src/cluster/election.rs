@@ -1,24 +1,24 @@
-//! Election: how a replica succeeds its failed master.
+//! Failover election: how a replica replaces its failed master.
 //!
-//! The problem: exactly one replica must take over, and preferably the one with the most data. The
-//! idea: every replica waits a while before it asks, longer the less data it has; the masters give
-//! one vote per epoch; a majority decides.
+//! The problem: exactly one replica must take over, preferably the one with the most data. The
+//! idea: every replica waits before requesting votes, longer the less data it has; the masters
+//! grant one vote per epoch; a majority decides.
 //!
 //! The rule (Redis 7.0, `cluster.c: clusterHandleSlaveFailover, clusterGetSlaveRank,
-//! clusterFailoverReplaceYourMaster`), in the order in which it is checked, at every tick and
+//! clusterFailoverReplaceYourMaster`), in the order in which it is checked, in every cron run and
 //! whenever a vote arrives:
-//! 1. I am a replica, my master is FAIL and owns slots, and I may stand for election; or my user
-//!    wants me to take over (`manual_failover`): then it need not be FAIL, and neither
-//!    `no-failover` nor the age of my data count.
+//! 1. I am a replica, my master is FAIL and owns slots, and failover is allowed. In a manual
+//!    failover the master need not be FAIL, and neither `no-failover` nor the age of my data
+//!    counts.
 //! 2. My data is not too old.
-//! 3. No election of mine is under way, or the last began longer than the retry time ago: schedule
-//!    one, 500 ms plus a random part below 500 ms plus 1 s per rank from now. My rank is the number
-//!    of my fellow replicas that processed more of the stream, as far as they told me. In a manual
-//!    failover there is no delay.
+//! 3. No election of mine is in progress, or the last began longer than the retry time ago:
+//!    schedule one for 500 ms, plus a random delay below 500 ms, plus 1 s per rank from now. My
+//!    rank is the number of sibling replicas that reported a greater replication offset. In a
+//!    manual failover there is no delay.
 //! 4. While I wait, my rank may grow, never shrink; not in a manual failover.
-//! 5. The delay is over: take a new epoch and ask everybody for their votes.
+//! 5. The delay is over: increment the current epoch and request votes from all nodes.
 //! 6. With the votes of a majority of the masters with slots, the failed one counted in the total:
-//!    I am master, and tell everybody. The votes and the time of this election are not forgotten: a
+//!    I become master and broadcast it. The votes and the time of this election are not reset: a
 //!    manual failover soon after it finds the last election expired, and waits in vain.
 
 mod hindrance;
@@ -34,29 +34,31 @@ use crate::server::BrokenRule;
 use crate::server::Server;
 use hindrance::{Hindrance, Pause};
 
-/// A replica's own election.
+/// A replica's election state (`failover_auth_*` in `clusterState`).
 #[derive(Clone, Debug, Default)]
 pub struct Election {
-    /// When it asks, or asked, for votes, in ms; 0 when it never did.
+    /// When votes are, or were, requested, in ms; 0 if no election was ever scheduled.
     at_ms: u64,
     sent: bool,
     votes: u64,
     rank: u64,
-    /// How many other shards come first.
+    /// The number of other failed shards that hold their elections first.
     shards: u64,
     epoch: u64,
-    /// The delay that the next schedule must draw instead of a random one, in ms.
+    /// Overrides the random delay of the next scheduled election, in ms.
     forced_ms: Option<u64>,
     pub(super) hindrance: Hindrance,
 }
 
 impl Member {
-    /// Makes the next schedule wait this long (before its rank is added) instead of a random time.
+    /// Replaces the fixed and random delay of the next scheduled election. The rank delay is still
+    /// added.
     pub fn force_election_delay(&mut self, delay_ms: u64) {
         self.election.forced_ms = Some(delay_ms);
     }
 
-    /// All six rules; called at every tick of a replica and after each vote.
+    /// Runs the failover election, rules 1 to 6 (`clusterHandleSlaveFailover`). Called in every
+    /// cron run of a replica and after each vote.
     pub(super) fn handle_election(&mut self, server: &mut Server) {
         let Some(master) = self.master_to_succeed() else {
             self.election.hindrance.end();
@@ -96,13 +98,13 @@ impl Member {
         self.win_election(master, have, needed, server);
     }
 
-    /// Rule 1, as far as it makes this node a candidate at all.
+    /// This replica's master, if it is flagged FAIL or a manual failover can start (rule 1).
     fn master_to_succeed(&self) -> Option<PeerIdx> {
         let master = self.peers.me().master?;
         (self.peers[master].is_fail() || self.may_start_at_once()).then_some(master)
     }
 
-    /// The rest of rule 1, and rule 2.
+    /// Checks `no-failover`, the master's slots and the age of the data (rules 1 and 2).
     fn may_stand(&self, master: PeerIdx, server: &Server) -> Result<(), ElectionImpossible> {
         let by_command = self.may_start_at_once();
         if server.config().replica_no_failover.is_on() && !by_command {
@@ -124,8 +126,8 @@ impl Member {
         Ok(())
     }
 
-    /// A node that never stands says so (`clusterUpdateMyselfFlags`): its settings changed, or it
-    /// starts.
+    /// Syncs this node's NOFAILOVER flag with its configuration (`clusterUpdateMyselfFlags`), at
+    /// startup and after a change.
     pub(super) fn update_own_flags(&mut self, server: &Server) {
         let never_stands = server.config().replica_no_failover.is_on();
         let said = if never_stands { Flags::NOFAILOVER } else { Flags::NONE };
@@ -134,7 +136,7 @@ impl Member {
         }
     }
 
-    /// Rule 3.
+    /// Schedules an election after a delay that depends on the replica's rank (rule 3).
     fn schedule_election(&mut self, master: PeerIdx, server: &mut Server) {
         let profile = *server.profile();
         let jitter_ms = wait_ms(profile.election_jitter_ms, server).max(1);
@@ -154,7 +156,7 @@ impl Member {
             forced_ms.unwrap_or(drawn_ms) + self.ranks_ms(server) + blank_ms
         };
         let rank = self.election.rank;
-        // The fact below says it.
+        // `ElectionScheduled` below already reports the delay.
         self.election.hindrance.note(&ElectionImpossible::WaitingDelay { left_ms: delay_ms });
         let at_ms = server.now_ms() + delay_ms;
         self.election = Election { at_ms, sent: false, votes: 0, ..self.election };
@@ -164,7 +166,8 @@ impl Member {
         server.out().end(scope);
     }
 
-    /// How many fellow replicas are, as far as they told, further in the stream.
+    /// The number of sibling replicas that reported a greater replication offset
+    /// (`clusterGetSlaveRank`). With strict ranks, the smaller id wins a tie.
     fn rank(&self, server: &Server) -> u64 {
         let Some(master) = self.peers.me().master else { return 0 };
         let mine = server.replication().offset();
@@ -177,14 +180,15 @@ impl Member {
         self.peers.replicas_of(master).filter(ahead).count() as u64
     }
 
-    /// What its ranks add to the wait before it asks.
+    /// The election delay that the replica's rank and shard rank add, in ms.
     fn ranks_ms(&self, server: &Server) -> u64 {
         let profile = server.profile();
         self.election.rank * wait_ms(profile.rank_delay_ms, server)
             + self.election.shards * wait_ms(profile.shard_delay_ms, server)
     }
 
-    /// Whether nobody can be a better successor, and all who could be one know of the failure.
+    /// Whether this replica may skip the election delay: it has the best rank, and all replicas
+    /// have flagged the master as failed.
     fn is_best(&self, master: PeerIdx, server: &Server) -> bool {
         server.profile().best_starts_at_once
             && self.manual.is_none()
@@ -193,7 +197,7 @@ impl Member {
             && self.all_replicas_know_of_failure(master)
     }
 
-    /// Rule 4.
+    /// Recomputes the rank while waiting, and moves the election time accordingly (rule 4).
     fn follow_ranks(&mut self, master: PeerIdx, server: &mut Server) {
         let (rank, before) = (self.rank(server), self.election.rank);
         if !server.profile().ranks_are_strict {
@@ -218,8 +222,8 @@ impl Member {
         }
     }
 
-    /// A pong to the other replicas of the same master, and to whom says that it follows this one
-    /// (`clusterBroadcastPong` with CLUSTER_BROADCAST_LOCAL_SLAVES).
+    /// Sends a PONG to the sibling replicas and to this node's own replicas (`clusterBroadcastPong`
+    /// with CLUSTER_BROADCAST_LOCAL_SLAVES).
     fn pong_to_local_replicas(&mut self, server: &mut Server) {
         let Some(master) = self.peers.me().master else { return };
         let fellows = self.peers.replicas_of(master);
@@ -230,7 +234,7 @@ impl Member {
         }
     }
 
-    /// Rule 5.
+    /// Increments the current epoch and broadcasts a vote request (rule 5).
     fn ask_for_votes(&mut self, server: &mut Server) {
         let cheats = server.profile().breaks(BrokenRule::ElectsItself);
         let epoch = if cheats { self.epochs.current } else { self.epochs.advance() };
@@ -247,7 +251,7 @@ impl Member {
         self.todo.update_state_and_save();
     }
 
-    /// A request for votes; in a manual failover it says that the master need not have failed.
+    /// Builds a FAILOVER_AUTH_REQUEST, with FORCEACK in a manual failover.
     fn vote_request(&self, server: &Server) -> Shared {
         let mut header = self.header(server);
         if self.manual.is_some() {
@@ -257,7 +261,8 @@ impl Member {
         Arc::new(Message { header, body: Body::AuthRequest, hostname: None })
     }
 
-    /// A vote: counted if its giver may vote, and gave it for this election.
+    /// Handles FAILOVER_AUTH_ACK. The vote counts if the sender is a master with slots and its
+    /// epoch is at least the election's.
     pub(super) fn on_vote(&mut self, sender: PeerIdx, epoch: u64, server: &mut Server) {
         let from = self.peers[sender].id;
         let voter = self.peers[sender].is_master() && self.peers[sender].serves();
@@ -269,7 +274,7 @@ impl Member {
             (true, true, false) => Some(VoteIgnored::OldEpoch { vote: epoch, election }),
             (true, true, true) => None,
         };
-        // A vote that comes too late is in the sum nevertheless.
+        // As in Redis, a late vote is still added to the count.
         self.election.votes += u64::from(voter && epoch >= election);
         if let Some(why) = why {
             return server.out().note(Fact::VoteIgnored { from, why });
@@ -279,7 +284,7 @@ impl Member {
         self.todo.election = true;
     }
 
-    /// Rule 6.
+    /// Adopts the election's epoch as the config epoch, and replaces the master (rule 6).
     fn win_election(&mut self, master: PeerIdx, have: u64, needed: u64, server: &mut Server) {
         let epoch = self.election.epoch;
         let won = server.out().begin(Fact::ElectionWon { epoch, have, needed });
@@ -291,7 +296,8 @@ impl Member {
         server.out().end(won);
     }
 
-    /// Becomes master in the place of its master (`clusterFailoverReplaceYourMaster`).
+    /// Promotes this replica and takes over its master's slots
+    /// (`clusterFailoverReplaceYourMaster`).
     pub(super) fn replace_master(&mut self, master: PeerIdx, server: &mut Server) {
         let of = self.peers[master].id;
         let slots = self.peers.cold(master).slots().clone();
@@ -308,7 +314,8 @@ impl Member {
         server.out().end(scope);
     }
 
-    /// A pong to everybody, each with gossip of its own (`clusterBroadcastPong`).
+    /// Sends a PONG to every connected node, each with its own gossip section
+    /// (`clusterBroadcastPong`).
     pub(super) fn broadcast_pong(&mut self, server: &mut Server) {
         for index in self.peers.indices().to_vec() {
             let peer = &self.peers[index];
@@ -329,7 +336,8 @@ impl Member {
         self.note_hindrance(master, why, server);
     }
 
-    /// Why the election does not get on: noted once per reason, and written to the log at times.
+    /// Reports why the failover cannot proceed: as a fact once per reason, and in the log at a
+    /// limited rate (`clusterLogCantFailover`).
     fn note_hindrance(&mut self, master: PeerIdx, why: ElectionImpossible, server: &mut Server) {
         let id = self.peers[master].id;
         if self.election.hindrance.note(&why) {
@@ -345,7 +353,7 @@ impl Member {
     }
 }
 
-/// So long a part of the wait is with this server's node timeout.
+/// Scales an election delay to the server's node timeout, as its version does.
 fn wait_ms(ms: u64, server: &Server) -> u64 {
     server.profile().before_election_ms(ms, server.config().node_timeout_ms)
 }
@@ -357,7 +365,7 @@ mod tests {
     use super::*;
     use crate::cluster::{Durable, test_member};
 
-    /// It was loaded with a master whose address is lost, and so follows no stream.
+    /// The replica was loaded with a master whose address is lost, so it does not replicate.
     #[test]
     fn who_does_not_know_where_its_master_is_has_data_as_old_as_time() {
         let (master, me) = ("1".repeat(40), "5".repeat(40));

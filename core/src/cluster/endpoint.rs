@@ -1,20 +1,20 @@
-//! Endpoints: by which address or name a node is reached, and what clients are told of it.
+//! Announced addresses and hostnames, and the endpoints reported to clients.
 //!
-//! The problem: a node behind a translated address, or one whose clients check names (TLS), is not
-//! to be reached at the address that its sockets show. The idea: a node *announces* another
-//! address, or a hostname; others pass the hostname on to clients, but never use it themselves.
+//! The problem: a node behind NAT, or one whose clients verify hostnames (TLS), cannot be reached
+//! at its socket address. The idea: a node *announces* another address, or a hostname; other nodes
+//! pass the hostname on to clients, but never use it themselves.
 //!
 //! The rule (Redis 7.0, `cluster.c: clusterUpdateMyselfIp, clusterUpdateMyselfAnnouncedPorts,
 //! updateAnnouncedHostname, clusterProcessPingExtensions, getPreferredEndpoint`):
-//! 1. An announced ip stands in every header, and nothing else is learned of one's own address;
-//!    without one the header is empty, and the receiver takes the address of the socket.
-//! 2. Announced ports stand in the place of the real ones; the bus port is then the real one still,
-//!    if no other is announced.
-//! 3. A hostname travels as an extension of pings, pongs and meets; a message without it says that
-//!    there is none. It is saved with the next change that is.
-//! 4. Redirects, CLUSTER SLOTS and SHARDS give the kind of endpoint that is preferred *by the node
-//!    that answers*: the ip; the hostname, or `?` where there is none; or nothing, which means the
-//!    host that was asked.
+//! 1. An announced IP is sent in every header, and the node no longer learns its own address from
+//!    sockets. Without one the field is empty, and the receiver uses the socket's peer address.
+//! 2. Announced ports replace the real ones; the bus port stays the real one unless it is announced
+//!    too.
+//! 3. A hostname is sent as an extension of PING, PONG and MEET; a message without it clears the
+//!    hostname. It is saved only with the next change that triggers a save.
+//! 4. Redirects, CLUSTER SLOTS and SHARDS use the endpoint type preferred *by the replying node*:
+//!    the IP; the hostname, or `?` if there is none; or nothing, which means the host that the
+//!    client contacted.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -26,7 +26,7 @@ use crate::port::fact::Fact;
 use crate::server::{Endpoint, Server};
 use crate::words::{Addr, ConnId};
 
-/// How far the bus port lies above the client port unless something else is said.
+/// The default offset of the bus port from the client port (`CLUSTER_PORT_INCR`).
 pub(super) const BUS_PORT_DISTANCE: u16 = 10_000;
 
 impl Member {
@@ -40,14 +40,15 @@ impl Member {
         !server.config().announce_ip.is_empty()
     }
 
-    /// Rules 1 and 2: what headers say of this node's address.
+    /// This node's address for message headers: the IP is unspecified unless one is announced
+    /// (rules 1 and 2).
     pub(super) fn announced_addr(&self, server: &Server) -> Addr {
         let me = self.peers.me().addr;
         let ip = if self.announces_ip(server) { me.ip } else { Ipv4Addr::UNSPECIFIED };
         Addr { ip, ..me }
     }
 
-    /// Takes over what the settings say of this node's own address and name.
+    /// Applies the `cluster-announce-*` settings to this node's own entry.
     pub(super) fn update_own_address(&mut self, server: &Server) {
         let config = &server.config();
         let port = |announced: u64, own: u16| match u16::try_from(announced) {
@@ -72,7 +73,7 @@ impl Member {
         }
     }
 
-    /// Rule 3.
+    /// Updates the sender's hostname from a heartbeat's extension (rule 3).
     pub(super) fn learn_hostname(
         &mut self,
         sender: PeerIdx,
@@ -98,7 +99,8 @@ impl Member {
         }
     }
 
-    /// Rule 4; empty if the client is to stay with the host that it asked.
+    /// A node's endpoint for redirects and CLUSTER SLOTS (`getPreferredEndpoint`); empty if the
+    /// client should reuse the host that it contacted.
     pub(super) fn endpoint_of(&self, index: PeerIdx, client: ConnId, server: &Server) -> String {
         match server.config().preferred_endpoint {
             Endpoint::Ip => server.ip_for(client, self.peers[index].addr),

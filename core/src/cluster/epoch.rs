@@ -5,9 +5,9 @@
 //! only grows. Each election takes a new one, and the winner keeps it as the *config epoch* of its
 //! slots. If two masters have the same config epoch, the one with the smaller id takes a new one.
 //!
-//! A person may have a node take a greater config epoch without a vote (`cluster.c:
-//! clusterBumpConfigEpochWithoutConsensus`): it does so unless its own is the greatest already. Two
-//! that do it at once may end up with the same one; then the rule above parts them.
+//! An operator can make a node take a greater config epoch without a vote (`cluster.c:
+//! clusterBumpConfigEpochWithoutConsensus`): it does so unless its own is already the greatest. Two
+//! nodes that do this at once may get the same epoch; the collision rule above then separates them.
 
 use super::Member;
 use super::peers::{MYSELF, PeerIdx};
@@ -16,16 +16,16 @@ use crate::port::fact::{EpochSet, Fact};
 use crate::server::BrokenRule;
 use crate::server::Server;
 
-/// The epochs that a node saves before it acts on them.
+/// The epochs that a node persists before it acts on them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Epochs {
     pub current: u64,
-    /// The epoch of the last vote that this node gave; 0 if none.
+    /// The epoch of this node's last vote (`lastVoteEpoch`); 0 if it never voted.
     pub last_vote: u64,
 }
 
 impl Epochs {
-    /// Takes a new epoch, greater than all that are known, and returns it.
+    /// Increments the current epoch and returns it.
     pub(super) fn advance(&mut self) -> u64 {
         self.current += 1;
         self.current
@@ -33,7 +33,7 @@ impl Epochs {
 }
 
 impl Member {
-    /// The epochs in a known sender's header.
+    /// Raises the current epoch and the sender's config epoch to those in its header.
     pub(super) fn learn_epochs(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
         let from = self.epochs.current;
         if header.current_epoch > from {
@@ -53,9 +53,8 @@ impl Member {
         }
     }
 
-    /// Takes a config epoch that is greater than all that are known, without asking anybody, unless
-    /// this node's own is the greatest; whether it took one
-    /// (`clusterBumpConfigEpochWithoutConsensus`).
+    /// Takes a new config epoch without an election, unless this node's is already the greatest.
+    /// Returns whether it did (`clusterBumpConfigEpochWithoutConsensus`).
     pub(super) fn bump_epoch_alone(&mut self, server: &mut Server) -> bool {
         let known = self.peers.indices().iter();
         let greatest = known.map(|&index| self.peers.cold(index).config_epoch).max();
@@ -71,7 +70,8 @@ impl Member {
         true
     }
 
-    /// Two masters with one config epoch: the smaller id takes a new one.
+    /// Resolves a config epoch collision between two masters: the one with the smaller id takes a
+    /// new epoch (`clusterHandleConfigEpochCollision`).
     pub(super) fn settle_collision(
         &mut self,
         sender: PeerIdx,
@@ -80,7 +80,7 @@ impl Member {
     ) {
         let both_masters = self.peers.me().is_master() && self.peers[sender].is_master();
         let mine = self.peers.cold(MYSELF).config_epoch;
-        // What it says now may be less than what is known of it.
+        // The header's epoch may be less than the one already known for the sender.
         let known = self.peers.cold(sender).config_epoch;
         let collide = both_masters && header.config_epoch == mine && known == mine;
         if !collide || self.peers.me().id >= self.peers[sender].id {

@@ -1,18 +1,19 @@
-//! Failure detection: from one node's silence to everybody's verdict.
+//! Failure detection: PFAIL, failure reports and FAIL.
 //!
-//! The problem: a node that does not answer may be dead, slow, or cut off from me alone. The idea:
-//! PFAIL is my own opinion; FAIL is the opinion of a majority of the masters that own slots.
+//! The problem: a node that does not reply may be dead, slow, or partitioned from me alone. The
+//! idea: PFAIL is my own opinion; FAIL is the opinion of a majority of the masters that own slots.
 //!
 //! The rule (Redis 7.0, `cluster.c: clusterCron, markNodeAsFailingIfNeeded,
 //! clusterNodeCleanupFailureReports, clearNodeFailureIfNeeded`):
-//! 1. PFAIL: a ping is pending, and for longer than node-timeout neither its pong nor anything else
-//!    came from the node.
-//! 2. Masters tell their suspicions in gossip; such a report counts for two node timeouts.
-//! 3. FAIL: I hold it PFAIL myself, and with me (if I am a master) a majority of the masters with
-//!    slots, the dead one counted in the total, says so. Whoever reaches that count, a replica too,
-//!    tells everybody in a FAIL message.
-//! 4. FAIL ends when the node answers again: at once for replicas and masters without slots, for a
-//!    master with slots only after two node timeouts in which nobody took its slots.
+//! 1. PFAIL: a ping is pending, and neither its pong nor any other data has come from the node for
+//!    longer than node-timeout.
+//! 2. Masters report their suspicions in gossip; such a failure report is valid for two node
+//!    timeouts.
+//! 3. FAIL: I have flagged the node PFAIL myself, and a majority of the masters with slots reports
+//!    it, counting me if I am a master and the dead one in the total. Any node that reaches this
+//!    count, even a replica, broadcasts a FAIL message.
+//! 4. FAIL is cleared when the node replies again: at once for replicas and masters without slots,
+//!    and for a master with slots only after two node timeouts in which no replica took its slots.
 
 use super::Member;
 use super::peers::{Flags, MYSELF, PeerIdx};
@@ -22,7 +23,8 @@ use crate::server::Server;
 use crate::words::NodeId;
 
 impl Member {
-    /// Rule 1, asked at every tick for a node with a pending ping.
+    /// Flags a node PFAIL if it has been silent for longer than node-timeout (rule 1). Called in
+    /// every cron run for each node with a pending ping.
     pub(super) fn suspect_if_silent(&mut self, index: PeerIdx, server: &mut Server) {
         let now_ms = server.now_ms();
         let peer = &self.peers[index];
@@ -44,7 +46,7 @@ impl Member {
         self.todo.update_state = true;
     }
 
-    /// Rule 2: a master says that a node fails.
+    /// Adds or refreshes master `by`'s failure report about a node (`clusterNodeAddFailureReport`).
     pub(super) fn add_report(&mut self, index: PeerIdx, by: PeerIdx, server: &mut Server) {
         let now_ms = server.now_ms();
         if self.peers.reports.add(index, by, now_ms) {
@@ -54,7 +56,7 @@ impl Member {
         }
     }
 
-    /// Rule 2: a master no longer says so.
+    /// Removes master `by`'s failure report about a node (`clusterNodeDelFailureReport`).
     pub(super) fn drop_report(&mut self, index: PeerIdx, by: PeerIdx, server: &mut Server) {
         if self.peers.reports.retain(index, |reporter, _| reporter != by) > 0 {
             let (peer, by) = (self.peers[index].id, self.peers[by].id);
@@ -62,7 +64,8 @@ impl Member {
         }
     }
 
-    /// The reports by others that still count; old ones are dropped on the way.
+    /// Drops the expired failure reports about a node and counts the rest
+    /// (`clusterNodeFailureReportsCount`).
     pub(super) fn valid_reports(&mut self, index: PeerIdx, server: &Server) -> u64 {
         let validity_ms = server.config().node_timeout_ms * server.profile().report_validity_factor;
         let now_ms = server.now_ms();
@@ -71,19 +74,21 @@ impl Member {
         self.peers.reports.count(index)
     }
 
-    /// The masters that say a node fails, this one included if it is a master.
+    /// Counts the masters that report a node as failing, including this node if it is one.
     fn count_verdicts(&mut self, index: PeerIdx, server: &Server) -> u64 {
         let mine = u64::from(self.may_judge(MYSELF, server) && self.peers[index].is_pfail());
         self.valid_reports(index, server) + mine
     }
 
-    /// Whether it counts what a node says of others that fail.
+    /// Whether a node's failure reports count: it must be a master and, in some versions, have
+    /// slots.
     pub(super) fn may_judge(&self, index: PeerIdx, server: &Server) -> bool {
         let peer = &self.peers[index];
         peer.is_master() && (peer.serves() || server.profile().empty_masters_judge)
     }
 
-    /// Rule 3, asked whenever a master's gossip says that a node fails.
+    /// Promotes PFAIL to FAIL and broadcasts it if the quorum is reached
+    /// (`markNodeAsFailingIfNeeded`, rule 3). Called whenever a master's gossip reports the node.
     pub(super) fn judge_failure(&mut self, index: PeerIdx, server: &mut Server) {
         let peer = &self.peers[index];
         if !peer.is_pfail() || peer.is_fail() {
@@ -101,7 +106,7 @@ impl Member {
         server.out().end(scope);
     }
 
-    /// A quorum missed is said once per count.
+    /// Emits `QuorumMissed`, once for each number of reports.
     fn note_missed_quorum(&mut self, index: PeerIdx, have: u64, needed: u64, server: &mut Server) {
         if self.peers.cold(index).seldom().missed_quorum != have {
             self.peers.cold_mut(index).seldom_mut().missed_quorum = have;
@@ -116,14 +121,14 @@ impl Member {
         let flags = &mut self.peers[index].flags;
         *flags = flags.without(Flags::PFAIL).with(Flags::FAIL);
         if server.profile().best_starts_at_once && self.peers.me().master == Some(index) {
-            // It is never taken back: Valkey 9 takes it from the flags of the master instead.
+            // Never cleared: Valkey 9 clears it from the master's flags instead.
             self.peers[MYSELF].flags.set(Flags::MASTER_FAILED);
             self.todo.election = true;
         }
         self.todo.update_state_and_save();
     }
 
-    /// A FAIL message: believed from any known sender, about any other node.
+    /// Handles a FAIL message. It is accepted from any known sender, about any node but this one.
     pub(super) fn on_fail(&mut self, sender: PeerIdx, failing: NodeId, server: &mut Server) {
         let Some(index) = self.peers.find(failing) else { return };
         if index == MYSELF || self.peers[index].is_fail() {
@@ -133,7 +138,7 @@ impl Member {
         self.set_fail(index, server);
     }
 
-    /// A pong came on this node's own link: PFAIL ends at once, FAIL by rule 4.
+    /// Handles a pong on the outbound link: clears PFAIL at once, and FAIL according to rule 4.
     pub(super) fn hear_pong(&mut self, index: PeerIdx, server: &mut Server) {
         let now_ms = server.now_ms();
         self.peers.pong(index, now_ms);
@@ -165,7 +170,7 @@ impl Member {
         self.todo.update_state_and_save();
     }
 
-    /// That a failed master stays failed although it answers is said once per failure.
+    /// Emits `FailKept`, once per failure, for a reachable master that stays flagged FAIL.
     fn note_kept_fail(&mut self, index: PeerIdx, until_ms: u64, server: &mut Server) {
         if self.peers.cold(index).seldom().kept_fail_ms != until_ms {
             self.peers.cold_mut(index).seldom_mut().kept_fail_ms = until_ms;

@@ -1,11 +1,11 @@
-//! Gossip: what every ping, pong and meet tells about third nodes.
+//! Gossip: building heartbeats, and processing their entries about other nodes.
 //!
-//! The problem: everybody must hear of everybody, without everybody telling everything. The idea: a
-//! message carries a few random entries, and all nodes that the sender suspects.
+//! The problem: every node must learn about every other, without each message listing all nodes.
+//! The idea: a message carries a few random entries, and all nodes that the sender suspects.
 //!
 //! The rule (Redis 7.0, `cluster.c: clusterSendPing, clusterProcessGossipSection`): a tenth of the
-//! known nodes, at least 3, are drawn; then every PFAIL node is added, as far as the last tick had
-//! counted any, so that a suspicion travels one tick after it arose. Times are whole seconds.
+//! known nodes, at least 3, are sampled; then PFAIL nodes are added, up to the number that the last
+//! cron run counted, so a suspicion spreads one cron run after it arose. Times are whole seconds.
 
 use std::sync::Arc;
 
@@ -20,14 +20,13 @@ use crate::words::{Addr, ConnId, Dice, NodeId};
 
 /// How far in the future a gossiped pong time may lie, in ms.
 const FUTURE_TOLERANCE_MS: u64 = 500;
-/// How many entries' rows are looked up before the first of them is read: while one comes from
-/// memory, so do the next ones.
+/// The number of gossip entries looked up before any is processed, so that their cache misses
+/// overlap.
 const AHEAD: usize = 16;
 
-/// All that a header follows from.
+/// The inputs of a message header; the cached header is valid while they are unchanged.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Grounds {
-    /// The version of the table of peers.
     peers: u64,
     addr: Addr,
     current_epoch: u64,
@@ -37,7 +36,7 @@ pub(super) struct Grounds {
 }
 
 impl Member {
-    /// The header of this node's messages (`clusterBuildMessageHdr`).
+    /// Builds the header of this node's messages (`clusterBuildMessageHdr`).
     pub(super) fn header(&self, server: &Server) -> Header {
         let me = self.peers.me();
         let shard = self.peers.shard_master(MYSELF).unwrap_or(MYSELF);
@@ -58,12 +57,12 @@ impl Member {
         header.sealed()
     }
 
-    /// A message of this node without gossip.
+    /// Builds a message with this node's header and the given body.
     pub(super) fn message(&mut self, body: Body, server: &Server) -> bus::Shared {
         Arc::new(Message { header: self.shared_header(server), body, hostname: None })
     }
 
-    /// A ping, pong or meet, in the memory of an old one if there is one.
+    /// Builds a PING, PONG or MEET with its gossip section, reusing a pooled message if possible.
     pub fn heartbeat(&mut self, kind: Kind, server: &mut Server) -> bus::Shared {
         let mut message =
             server.out().spare().unwrap_or_else(|| self.message(Body::Ping(Vec::new()), server));
@@ -82,7 +81,7 @@ impl Member {
         message
     }
 
-    /// While the node has nothing new to say of itself, all its messages share one header.
+    /// Returns the cached header, rebuilding it if this node's state has changed.
     pub fn shared_header(&mut self, server: &Server) -> Arc<Header> {
         let grounds = Grounds {
             peers: self.peers.version(),
@@ -102,7 +101,8 @@ impl Member {
         }
     }
 
-    /// Sends a ping, pong or meet on a link; a ping to a peer is pending from then on.
+    /// Sends a PING, PONG or MEET on a link (`clusterSendPing`). A PING on an outbound link sets
+    /// the peer's `ping_sent_ms`.
     pub(super) fn send_ping(&mut self, conn: ConnId, kind: Kind, server: &mut Server) {
         if kind == Kind::Ping
             && let Some(Link::ToPeer { peer, .. }) = self.links.get(conn)
@@ -130,7 +130,8 @@ impl Member {
         chosen.extend(suspects.take(self.pfail_count).map(entry_about));
     }
 
-    /// Reads the gossip section of a message; `sender` is `None` if it is not known.
+    /// Processes a message's gossip section (`clusterProcessGossipSection`); `sender` is `None` if
+    /// it is unknown.
     pub(super) fn process_gossip(
         &mut self,
         message: &Message,
@@ -148,8 +149,8 @@ impl Member {
         }
     }
 
-    /// Reads one entry; `index` is whom it is about, if that was known a moment ago. The teller has
-    /// a name, and a row if it is known.
+    /// Processes one gossip entry. `index` is the result of the batched lookup of its node; the
+    /// tuple holds the sender's id and, if known, its index.
     fn read_entry(
         &mut self,
         index: Option<PeerIdx>,
@@ -164,7 +165,7 @@ impl Member {
             (Some(index), _) => self.hear_about(index, entry, teller, server),
             (None, Some(sender)) if !entry.flags.any(Flags::NOADDR) => {
                 if !self.is_blacklisted(entry.id, sender, server) {
-                    // It is added with the flags as told, and written down when something else is.
+                    // Added with the gossiped flags. This alone does not trigger a save.
                     self.add_peer(entry.id, entry.addr, entry.flags.without(Flags::MYSELF), server);
                     let from = Some(self.peers[sender].id);
                     server.out().note(Fact::PeerLearned { peer: entry.id, from });
@@ -174,14 +175,15 @@ impl Member {
         }
     }
 
-    /// Whether neither the sender nor this node nor anybody else doubts that a node lives: so it is
-    /// with nearly all entries.
+    /// Whether neither the entry nor this node flags the node as failing, and there are no failure
+    /// reports at all. True for nearly all entries.
     fn is_undoubted(&self, index: PeerIdx, entry: &Gossip) -> bool {
         !entry.flags.with(self.peers[index].flags).any(Flags::FAIL.with(Flags::PFAIL))
             && self.peers.reports.is_empty()
     }
 
-    /// Somebody had a pong of this node, which need not be asked then.
+    /// Adopts a newer pong time from a gossip entry if no ping is pending, which postpones the next
+    /// ping.
     fn hear_pong_of(&mut self, index: PeerIdx, entry: &Gossip, server: &Server) {
         let pong_ms = u64::from(entry.pong_received_s) * 1_000;
         let peer = &self.peers[index];
@@ -193,7 +195,7 @@ impl Member {
         }
     }
 
-    /// An entry about a node that this one knows.
+    /// Applies a gossip entry about a known node: failure report, pong time and address.
     fn hear_about(
         &mut self,
         index: PeerIdx,
@@ -224,13 +226,13 @@ impl Member {
         let believed_failing = self.peers[index].flags.any(Flags::FAIL.with(Flags::PFAIL));
         let usable = !suspected && !entry.flags.any(Flags::NOADDR);
         if believed_failing && usable && self.peers[index].addr != entry.addr {
-            // It is not written down for that.
+            // This alone does not trigger a save.
             self.take_address(index, entry.addr, Some(by), server);
         }
     }
 
-    /// Takes up another address for a peer, which it says itself unless it was told `by` somebody:
-    /// the link to the old one is dropped.
+    /// Changes a peer's address and closes the outbound link to the old one. `by` is the source of
+    /// the gossip; `None` if the peer itself reported the address.
     pub(super) fn take_address(
         &mut self,
         index: PeerIdx,
@@ -258,18 +260,19 @@ impl Member {
     }
 }
 
-/// What became of a draw.
+/// The outcome of sampling one node for a gossip section.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Drawn {
-    /// The message tells of this node.
+    /// The node was added to the section.
     Told,
-    /// Nobody tells of this node.
+    /// The node is ineligible for gossip.
     Unfit,
-    /// It was drawn before, or is none of those that are drawn.
+    /// The node was skipped: it is already included, is the sender itself, or is flagged PFAIL.
     Again,
 }
 
-/// Draws of whom a message tells, of so many known nodes; `tell` is given the place of each.
+/// Samples the gossip entries of a heartbeat from `known` nodes, as `clusterSendPing` does. The
+/// callback gets the position of each sampled node.
 pub fn draw_told(dice: &mut Dice, known: usize, mut tell: impl FnMut(usize) -> Drawn) {
     let mut fresh = known.saturating_sub(2);
     let wanted = (known / 10).max(3).min(fresh);

@@ -1,9 +1,9 @@
-//! The links of the bus: who is at the other end of each.
+//! Cluster bus links: opening, closing and sending.
 //!
-//! The rule (Redis 7.0, `cluster.c: clusterLink`): a node opens one link to every node that it
-//! knows and accepts one from each; what is asked on a link is answered on it, everything else goes
-//! out on the link that the node opened. An accepted link is nobody's until the first message from
-//! a known sender. What was said on a link in the turn in which it is freed does not leave.
+//! The rule (Redis 7.0, `cluster.c: clusterLink`): a node opens one link to every known node and
+//! accepts one from each. A reply goes out on the link of its request; everything else uses the
+//! outbound link. An inbound link has no peer until the first message from a known sender. Messages
+//! queued on a link in the event loop iteration in which it is freed are not sent.
 
 use std::net::Ipv4Addr;
 
@@ -14,7 +14,7 @@ use crate::port::{Effect, Packet, Service, bus};
 use crate::server::{Refused, Server};
 use crate::words::{ByConn, ConnId};
 
-/// A link, by the side that opened it.
+/// A cluster bus link, outbound or inbound (`clusterLink`).
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Link {
     ToPeer {
@@ -22,7 +22,8 @@ pub(super) enum Link {
         created_ms: u64,
         state: LinkState,
     },
-    /// Nobody's until a known sender speaks; `at` is this node's own address there.
+    /// An accepted link. `peer` is `None` until a known node sends on it; `at` is this node's own
+    /// IP on it.
     FromPeer {
         peer: Option<PeerIdx>,
         from: Ipv4Addr,
@@ -37,7 +38,7 @@ pub(super) enum LinkState {
     Up,
 }
 
-/// The open links, in the order of their ids.
+/// The open bus links, by connection id.
 pub(super) type Links = ByConn<Link>;
 
 impl Member {
@@ -45,7 +46,7 @@ impl Member {
         self.links.get(conn).is_some()
     }
 
-    /// A peer opened a link.
+    /// Registers an inbound bus connection.
     pub fn accept_link(&mut self, conn: ConnId, from: Ipv4Addr, at: Ipv4Addr, server: &Server) {
         let created_ms = server.now_ms();
         self.links.insert(conn, Link::FromPeer { peer: None, from, at, created_ms });
@@ -63,7 +64,7 @@ impl Member {
         server.out().push(Effect::Connect { conn, to: addr.ip, port: addr.bus_port, service });
     }
 
-    /// Closes a bus link of either direction, and unties it from its peer (`freeClusterLink`).
+    /// Closes a bus link of either direction and detaches it from its peer (`freeClusterLink`).
     pub(super) fn free_link(&mut self, conn: ConnId, server: &mut Server) {
         if self.take_link(conn).is_some() {
             server.out().take_back(conn);
@@ -87,7 +88,7 @@ impl Member {
         Some(link)
     }
 
-    /// Ties an accepted link to the peer that speaks on it; an older one of the same peer is closed
+    /// Associates an inbound link with its peer, closing the peer's previous one
     /// (`setClusterNodeToInboundClusterLink`).
     pub(super) fn tie_inbound(&mut self, conn: ConnId, peer: PeerIdx, server: &mut Server) {
         if let Some(Link::FromPeer { peer: tied, .. }) = self.links.get_mut(conn) {
@@ -100,8 +101,8 @@ impl Member {
         }
     }
 
-    /// A bus link of this node's own is established: MEET or PING at once, and keep the time of a
-    /// ping that was pending before (`clusterLinkConnectHandler`).
+    /// Handles an established outbound link: sends MEET or PING at once, and keeps the time of an
+    /// already pending ping (`clusterLinkConnectHandler`).
     pub fn on_link_up(&mut self, conn: ConnId, server: &mut Server) {
         let Some(Link::ToPeer { state, peer, .. }) = self.links.get_mut(conn) else { return };
         *state = LinkState::Up;
@@ -119,7 +120,7 @@ impl Member {
         }
     }
 
-    /// A bus link closed, or could not be opened. Said once per silence.
+    /// Handles a bus link that was closed or refused. Emits one fact per outage.
     pub fn on_link_closed(&mut self, conn: ConnId, refused: Refused, server: &mut Server) {
         let Some(Link::ToPeer { peer: index, .. }) = self.take_link(conn) else { return };
         let peer = self.peers[index].id;
@@ -132,7 +133,8 @@ impl Member {
         }
     }
 
-    /// Sends one message to every node that this one has a link to (`clusterBroadcastMessage`).
+    /// Sends a message to every node with an outbound link, except those in handshake
+    /// (`clusterBroadcastMessage`).
     pub(super) fn broadcast(&mut self, message: &bus::Shared, server: &mut Server) {
         for at in 0..self.peers.indices().len() {
             let peer = &self.peers[self.peers.indices()[at]];
@@ -142,7 +144,7 @@ impl Member {
         }
     }
 
-    /// Puts a message on a link and counts it.
+    /// Sends a message on a link and updates the message counters.
     pub(super) fn send_message(&mut self, conn: ConnId, message: bus::Shared, server: &mut Server) {
         self.counters.sent[message.kind() as usize] += 1;
         server.out().send(conn, Packet::Bus(message));

@@ -1,22 +1,23 @@
-//! Manual failover: a replica takes over because its user says so.
+//! Manual failover (CLUSTER FAILOVER).
 //!
-//! The problem: a master is to be stopped for maintenance, without the loss of a write and without
-//! waiting until everybody believes that it is dead. The idea: the master holds writes back and
-//! says at which offset; its replica waits until it has processed that much, and only then asks for
-//! votes, with a mark that its master may well be alive.
+//! The problem: a master must be stopped for maintenance, without losing a write and without
+//! waiting for failure detection. The idea: the master pauses writes and reports its offset; its
+//! replica waits until it has processed that much, and only then requests votes, with a flag that
+//! its master may still be alive.
 //!
 //! The rule (Redis 7.0, `cluster.c: clusterCommand, clusterSendMFStart, clusterProcessPacket,
 //! clusterHandleManualFailover, manualFailoverCheckTimeout, resetManualFailover`):
 //! 1. CLUSTER FAILOVER at a replica: it sends MFSTART to its master.
-//! 2. The master, if the sender is a replica of its own, holds writes of clients back (for 10 s at
-//!    most), does not expire keys and sends no replication PING, so that its offset stands still.
-//!    It pings the replica at once and at every tick; its messages say *paused*.
+//! 2. The master, if the sender is one of its replicas, pauses client writes (for 10 s at most),
+//!    does not expire keys and sends no replication PING, so that its offset stays fixed. It pings
+//!    the replica at once and in every cron run; its messages carry the PAUSED flag.
 //! 3. The replica takes the offset of the first such message. When it has processed that much, its
-//!    election may start: before sleep, not at the next tick, and without a delay.
-//! 4. FORCE: the election may start at the next tick; the master is not asked. Votes still are.
+//!    election may start: in `beforeSleep`, not in the next cron run, and without a delay.
+//! 4. FORCE: the election may start in the next cron run, without contacting the master. Votes are
+//!    still needed.
 //! 5. TAKEOVER: a new config epoch without consensus, and the replica is master at once.
-//! 6. What has not succeeded within 5 s is given up, on either side. Who becomes a master or a
-//!    replica ends it too. A master that ends it lets the writes go on.
+//! 6. Both sides abort the failover after 5 s. A role change also ends it. When it ends, the master
+//!    unpauses writes.
 
 use bytes::Bytes;
 
@@ -31,29 +32,29 @@ use crate::server::wrong_subcommand;
 use crate::server::{Held as Hold, Purpose};
 use crate::words::{ConnId, NodeId};
 
-/// A manual failover that a node takes part in.
+/// The state of a manual failover in progress, on the master or the replica.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ManualFailover {
     ends_ms: u64,
-    /// The master to be succeeded, or the replica that is to succeed.
+    /// The other node: the master to replace, or the replica that replaces this node.
     with: NodeId,
     part: Part,
 }
 
-/// What a node does in it.
+/// This node's role and progress in a manual failover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Part {
-    /// The replica waits to be told the offset at which its master paused.
+    /// The replica has sent MFSTART and waits for its master's paused offset.
     Asked,
-    /// The replica processes what it lacks up to this offset.
+    /// The replica is processing the replication stream up to this offset.
     CatchesUp { offset: u64 },
-    /// The replica's election may start, once it was told that offset or at once.
+    /// The replica's election may start. The field is whether the master's offset was received.
     Starts { is_told: bool },
-    /// The master hands over.
+    /// The master has paused writes for its replica.
     HandsOver,
 }
 
-/// The part of a replica that asks nobody.
+/// The initial phase for FORCE and TAKEOVER, which do not wait for the master.
 const AT_ONCE: Part = Part::Starts { is_told: false };
 
 /// CLUSTER FAILOVER \[FORCE | TAKEOVER\].
@@ -94,7 +95,7 @@ pub(super) fn command(
 }
 
 impl Member {
-    /// The master to be succeeded; the error is the reply.
+    /// Validates CLUSTER FAILOVER and returns the master to replace; the error is the reply.
     fn judge_failover(&self, way: FailoverWay) -> Result<PeerIdx, &'static str> {
         let me = self.peers.me();
         if me.is_master() {
@@ -115,12 +116,13 @@ impl Member {
         self.manual = Some(ManualFailover { ends_ms, with, part });
     }
 
-    /// Whether a replica's election may start although its master has not failed.
+    /// Whether a manual failover lets this replica start its election although its master has not
+    /// failed (`mf_can_start`).
     pub(super) fn may_start_at_once(&self) -> bool {
         matches!(self.manual, Some(ManualFailover { part: Part::Starts { .. }, .. }))
     }
 
-    /// Rule 2: MFSTART came.
+    /// Handles MFSTART on a master: pauses writes and pings the replica (rule 2).
     pub(super) fn on_handover_request(
         &mut self,
         conn: ConnId,
@@ -144,18 +146,19 @@ impl Member {
         server.out().end(scope);
     }
 
-    /// The replica that asked this master to hand over.
+    /// The replica for which this master has paused writes (`mf_slave`).
     pub(super) fn heir(&self) -> Option<NodeId> {
         self.manual.filter(|manual| manual.part == Part::HandsOver).map(|manual| manual.with)
     }
 
-    /// What this node's messages say of it: only a master's do, but for requests for votes.
+    /// The `mflags` of this node's headers: PAUSED on a master in a manual failover. Vote requests
+    /// set FORCEACK separately.
     pub(super) fn manual_mark(&self) -> Manual {
         let is_paused = self.manual.is_some() && self.is_master();
         if is_paused { Manual::Paused } else { Manual::None }
     }
 
-    /// Rule 3: the first message of a master that has paused.
+    /// Records the master's offset from its first PAUSED message (rule 3).
     pub(super) fn hear_of_pause(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
         let Some(ManualFailover { part, .. }) = &mut self.manual else { return };
         if header.manual != Manual::Paused || self.peers.me().master != Some(sender) {
@@ -172,7 +175,9 @@ impl Member {
         self.todo.manual_failover = true;
     }
 
-    /// Rule 3: whether enough is processed; asked at every tick, and after each input until it is.
+    /// Lets the election start once the replica has reached the master's offset
+    /// (`clusterHandleManualFailover`, rule 3). Called in every cron run, and after each input
+    /// until then.
     pub(super) fn see_to_manual_failover(&mut self, server: &mut Server) {
         let Some(ManualFailover { part, .. }) = &mut self.manual else { return };
         let Part::CatchesUp { offset } = *part else { return };
@@ -187,7 +192,7 @@ impl Member {
         self.todo.election = true;
     }
 
-    /// Rule 6: it took too long.
+    /// Aborts a manual failover that has timed out (`manualFailoverCheckTimeout`, rule 6).
     pub(super) fn end_late_failover(&mut self, server: &mut Server) {
         let Some(ManualFailover { ends_ms, with, .. }) = self.manual else { return };
         if ends_ms < server.now_ms() {
@@ -197,7 +202,8 @@ impl Member {
         }
     }
 
-    /// Rule 6: it is over, whatever came of it.
+    /// Clears the manual failover state, and unpauses clients on the master
+    /// (`resetManualFailover`).
     pub(super) fn end_manual_failover(&mut self, server: &mut Server) {
         if self.heir().is_some() {
             server.unpause_clients(Purpose::Failover);

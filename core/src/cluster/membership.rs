@@ -1,19 +1,18 @@
-//! Leaving: FORGET takes another node out of this node's table, RESET takes this node out of the
-//! cluster.
+//! CLUSTER FORGET and RESET, and the node blacklist.
 //!
-//! The problem: gossip brings every known node back to whoever does not know it, so a node that is
-//! only deleted is there again with the next ping that tells of it. The idea: a blacklist of the
-//! ids that were deleted on purpose, kept long enough for a person to delete the node everywhere.
+//! The problem: gossip reintroduces every known node, so a node that is merely deleted returns with
+//! the next ping that mentions it. The idea: a blacklist of deliberately deleted ids, kept long
+//! enough for an operator to delete the node everywhere.
 //!
 //! The rule (Redis 7.0, `cluster.c: clusterBlacklistAddNode, clusterBlacklistExists,
-//! clusterDelNode, clusterReset, clusterCommand`): an id stays on the list for 60 seconds, counted
-//! in whole ones; the list stops gossip only, a MEET brings the node back at once; it is this
-//! node's own, and not saved. Since Redis 7.2, its pings tell the others, who forget the same
-//! nodes. RESET makes a replica an empty master, frees all slots and forgets
-//! everybody; with HARD the node gets new epochs and a new name as well.
+//! clusterDelNode, clusterReset, clusterCommand`): an id stays on the list for 60 whole seconds.
+//! The list only blocks gossip; a MEET brings the node back at once. It is local and not saved.
+//! Since Redis 7.2, pings carry it to the other nodes, which forget the same nodes. RESET turns a
+//! replica into an empty master, frees all slots and forgets all nodes; HARD also resets the epochs
+//! and generates a new id.
 //!
-//! How we differ: writing nodes.conf cannot fail, so SAVECONFIG has no error. Others are told the
-//! second until which a node is kept out, and not how many are left.
+//! How we differ: writing nodes.conf cannot fail, so SAVECONFIG has no error. Pings carry the
+//! second at which a ban ends, not its remaining TTL.
 
 use bytes::Bytes;
 
@@ -28,10 +27,10 @@ use crate::port::notice::Notice;
 use crate::server::{Server, help_lines, wrong_subcommand};
 use crate::words::{ConnId, NodeId};
 
-/// How long a forgotten node is not learned from gossip again, in seconds.
+/// How long gossip about a forgotten node is ignored, in seconds.
 const BLACKLIST_S: u64 = 60;
 
-/// The nodes that this one was told to forget.
+/// The nodes removed by CLUSTER FORGET, which gossip must not add again.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Blacklist {
     list: Vec<Entry>,
@@ -40,9 +39,9 @@ pub(super) struct Blacklist {
 #[derive(Clone, Debug)]
 struct Entry {
     id: NodeId,
-    /// The last second in which the node is kept out.
+    /// The last second of the ban.
     until_s: u64,
-    /// Whether it was said that gossip about the node is ignored.
+    /// Whether `GossipBlacklisted` was already emitted for this node.
     is_said: bool,
 }
 
@@ -124,7 +123,7 @@ fn reset(member: &mut Member, _: ConnId, args: &[Bytes], server: &mut Server) ->
 }
 
 impl Member {
-    /// Whom this node tells others to forget.
+    /// The blacklist entries for this node's headers; empty in versions that do not propagate them.
     pub(super) fn forgotten(&self, server: &Server) -> Vec<(NodeId, u64)> {
         if !server.profile().forgetting_spreads {
             return Vec::new();
@@ -133,7 +132,7 @@ impl Member {
         entries.map(|entry| (entry.id, entry.until_s)).collect()
     }
 
-    /// Forgets whom another node was told to forget, but neither itself nor its master.
+    /// Forgets the nodes blacklisted in a header, except this node and its master.
     pub(super) fn forget_with(&mut self, header: &Header, server: &mut Server) {
         for &(id, until_s) in header.forgotten.iter() {
             let is_over = until_s < server.now().seconds();
@@ -155,7 +154,8 @@ impl Member {
         self.todo.update_state_and_save();
     }
 
-    /// Whether gossip may bring a node back; that it may not is said once.
+    /// Whether a node is blacklisted (`clusterBlacklistExists`). Emits `GossipBlacklisted` on the
+    /// first hit.
     pub(super) fn is_blacklisted(
         &mut self,
         id: NodeId,
@@ -173,7 +173,7 @@ impl Member {
         true
     }
 
-    /// The node is alone again (`clusterReset`).
+    /// Forgets all other nodes and frees all slots (`clusterReset`).
     fn reset(&mut self, kind: ResetKind, server: &mut Server) {
         let scope = server.out().begin(Fact::NodeReset { kind });
         if self.peers.me().is_replica() {
@@ -198,7 +198,7 @@ impl Member {
         self.todo.update_state_and_save();
     }
 
-    /// A replica that leaves its master for nobody gives up its copy of the data.
+    /// Turns this replica into a master and flushes its data.
     fn become_empty_master(&mut self, server: &mut Server) {
         self.peers.set_master(MYSELF, None);
         self.take_part(Role::Master, server);

@@ -1,7 +1,8 @@
-//! The other half of a cluster node: what it believes of others, and what it does about them.
+//! The Redis Cluster protocol: a node's view of the cluster, and the rules that act on it.
 //!
-//! A member knows only what messages told it. It owns no key, no client and no clock: these are its
-//! server's, which it may tell to follow a master, to drop keys or to hold writes back.
+//! A node's view comes only from the messages that it received. Keys, clients and the clock belong
+//! to its server, which the cluster state instructs to replicate a master, delete keys or pause
+//! writes.
 //!
 //! | file | concern |
 //! |---|---|
@@ -79,7 +80,7 @@ use state::ClusterState;
 use todo::Todo;
 use transfer::Jobs;
 
-/// What one node knows of its cluster.
+/// One node's cluster state (Redis: `clusterState`).
 #[derive(Clone, Debug)]
 pub struct Member {
     peers: Peers,
@@ -91,23 +92,24 @@ pub struct Member {
     election: Election,
     manual: Option<ManualFailover>,
     migration: Migration,
-    /// The slots that move as a whole.
+    /// Atomic slot migrations (CLUSTER MIGRATESLOTS).
     jobs: Jobs,
-    /// The PFAIL nodes that the last tick counted.
+    /// The number of PFAIL nodes at the last cron run (`stats_pfail_nodes`).
     pfail_count: usize,
-    /// The version of the peers of which the first pass of a tick need not be made again.
+    /// The peer table version at the cron's last link check, which is skipped while it is
+    /// unchanged.
     linked_at: Option<u64>,
     links: Links,
     counters: Counters,
     todo: Todo,
     saved: Arc<Durable>,
-    /// The rules of its version, as far as they say which commands there are.
+    /// The version profile, used here to select the available commands.
     profile: Profile,
-    /// The ip that it announced last.
+    /// The last applied value of `cluster-announce-ip`.
     announced_ip: Option<std::net::Ipv4Addr>,
-    /// The type of bus message that it was told to drop.
+    /// The bus message type set by DEBUG DROP-CLUSTER-PACKET-FILTER.
     deaf_to: Option<Kind>,
-    /// The header of the last message, and what it followed from.
+    /// The last header built, with its cache key.
     said: Option<(gossip::Grounds, Arc<Header>)>,
 }
 
@@ -145,14 +147,14 @@ impl Member {
         member
     }
 
-    /// Becomes a master, or a replica, and so does its server.
+    /// Sets this node's role in both the peer table and the server.
     fn take_part(&mut self, part: Part, server: &mut Server) {
         self.peers[MYSELF].set_role(part);
         server.set_role(part);
     }
 
-    /// Greets a node that may not know this one (`clusterStartHandshake`); nothing happens if a
-    /// handshake with that address is under way.
+    /// Starts a handshake with the node at `addr` (`clusterStartHandshake`), unless one is already
+    /// in progress.
     fn start_handshake(&mut self, addr: Addr, server: &mut Server) {
         let mut known = self.peers.indices().iter().map(|&index| &self.peers[index]);
         if known.any(|peer| peer.in_handshake() && peer.addr == addr) {
@@ -163,7 +165,7 @@ impl Member {
         server.out().note(Fact::HandshakeStarted { with: addr });
     }
 
-    /// Becomes a replica of a master, or of another one (`clusterSetMaster`).
+    /// Makes this node a replica of `master` (`clusterSetMaster`).
     pub(super) fn become_replica_of(
         &mut self,
         master: PeerIdx,
@@ -177,7 +179,7 @@ impl Member {
         if self.peers.me().is_master() {
             self.take_part(Part::Replica, server);
         } else {
-            // Whoever stays with its master is the last of its replicas from now on.
+            // Even if the master is unchanged, this node moves to the end of its replica list.
             self.peers.set_master(MYSELF, None);
         }
         self.peers.set_master(MYSELF, Some(master));
@@ -187,19 +189,19 @@ impl Member {
         self.follow(master, server);
         self.end_manual_failover(server);
         server.out().end(scope);
-        // Whoever migrates writes that down with the next change only.
+        // Replica migration does not trigger a save; it is saved with the next change.
         if why != ReplicaReason::Migration {
             self.todo.update_state_and_save();
         }
         self.todo.tell_everybody = server.profile().tells_role_at_once;
     }
 
-    /// Its server copies the data of this master from now on.
+    /// Makes the server replicate `master` (`replicationSetMaster`).
     fn follow(&self, master: PeerIdx, server: &mut Server) {
         server.follow(self.peers[master].id, self.peers[master].addr);
     }
 
-    /// Writes nodes.conf.
+    /// Writes nodes.conf (`clusterSaveConfig`).
     fn save(&mut self) {
         let open = self.open_slots().collect();
         let saved = Arc::make_mut(&mut self.saved);
@@ -208,7 +210,7 @@ impl Member {
         self.todo.save = false;
     }
 
-    /// nodes.conf as it was last written: what a restart will read.
+    /// The last saved nodes.conf, which a restart will load.
     pub fn durable(&self) -> Arc<Durable> {
         self.saved.clone()
     }
@@ -219,7 +221,7 @@ impl Member {
         std::iter::once(master).chain(self.peers.replicas_of(master)).collect()
     }
 
-    /// Whoever listens at a channel of a slot that left this node's shard is told so.
+    /// Unsubscribes clients from the shard channels of slots that have left this node's shard.
     pub fn close_shard_channels(&mut self, server: &mut Server) {
         if let Some(left) = self.slots.take_left() {
             server.close_shard_channels(&left);
@@ -267,7 +269,7 @@ impl Mode for Member {
         let mut rows = commands::rows_of(&profile);
         let row = rows.find(|row| std::ptr::eq(&row.spec, command)).expect("it is of this table");
         let reply = (row.run)(self, client, args, server).unwrap_or_else(|error| error);
-        // Who listens there hears of it before the reply.
+        // Subscribers are notified before the reply is sent.
         self.close_shard_channels(server);
         reply
     }

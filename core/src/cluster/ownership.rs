@@ -1,8 +1,8 @@
 //! Slot ownership: the greatest config epoch wins.
 //!
-//! The problem: slots change owners while messages are under way; every node must end up with the
-//! same table without anybody in charge. The idea: a claim counts if its config epoch is greater
-//! than that of the owner that I know.
+//! The problem: slots change owners while messages are in flight; all nodes must converge on the
+//! same table without a coordinator. The idea: a claim counts if its config epoch is greater than
+//! that of the owner that I know.
 //!
 //! The rule (Redis 7.0, `cluster.c: clusterUpdateSlotsConfigWith, clusterSendUpdate,
 //! clusterProcessPacket`). For each slot of a master's bitmap that differs from my view of it:
@@ -11,14 +11,15 @@
 //!    smaller: it moves to the sender.
 //! 3. not claimed, but bound to the sender: it stays, marked unclaimed.
 //!
-//! A slot that this node is importing keeps its owner whatever a message says: only a person closes
-//! the import. A slot that it is migrating moves like any other, and stays marked.
+//! A slot that this node is importing keeps its owner whatever a message claims: only the operator
+//! ends the import. A slot that it is migrating moves like any other, and stays marked.
 //!
-//! Then: who lost its last slot (or whose master did) becomes a replica of the taker; a replica of
-//! a replica goes to the grandmaster; else the keys of slots that were lost are deleted. And who
-//! sees a sender claim slots that a greater config epoch owns, tells it so in an UPDATE.
+//! Afterwards, a node that lost its last slot (or whose master did) becomes a replica of the new
+//! owner; a replica of a replica switches to its master's master; otherwise the keys of the lost
+//! slots are deleted. A node that sees a sender claim slots owned under a greater config epoch
+//! sends it an UPDATE.
 //!
-//! In Valkey, open slots follow a failover at the other side (`shard`).
+//! In Valkey, an open slot also follows a failover of the other node of the migration.
 //!
 //! An UPDATE that is about the receiver itself gives it the epoch, and the role of a master if it
 //! is a replica; its slots are discarded.
@@ -34,7 +35,7 @@ use crate::server::Server;
 use crate::words::{Slot, SlotSet};
 
 impl Member {
-    /// The role in a sender's header: master, or replica of whom.
+    /// Updates the sender's role and master from its header.
     pub(super) fn learn_role(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
         let Some(master) = header.master else {
             return self.set_master_role(sender, server);
@@ -62,7 +63,7 @@ impl Member {
         }
     }
 
-    /// A node says that it is a master (`clusterSetNodeAsMaster`).
+    /// Marks a node as a master (`clusterSetNodeAsMaster`).
     pub(super) fn set_master_role(&mut self, index: PeerIdx, server: &mut Server) {
         if self.peers[index].is_master() {
             return;
@@ -81,7 +82,8 @@ impl Member {
         self.todo.update_state_and_save();
     }
 
-    /// The slots in a sender's header: take over what it rightly claims, correct what it does not.
+    /// Processes the slots in a sender's header: applies valid claims, and answers stale ones with
+    /// an UPDATE.
     pub(super) fn learn_slots(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
         let Some(shard) = self.peers.shard_master(sender) else { return };
         if self.peers.serves_just(shard, &header.slots) {
@@ -94,8 +96,8 @@ impl Member {
         self.correct_sender(sender, header, server);
     }
 
-    /// The slots that a header claims although their owners have greater config epochs, and these
-    /// owners; one that its owner does not claim any more counts as having none.
+    /// The slots that a header claims although their owners have greater config epochs, each with
+    /// its owner. Slots that their owner no longer claims are skipped.
     pub(super) fn outdated_claims(&self, header: &Header) -> impl Iterator<Item = (Slot, PeerIdx)> {
         header.slots.iter().filter_map(|slot| {
             let owner = self.slots.owner(slot).filter(|_| !self.slots.unclaimed.contains(slot))?;
@@ -110,7 +112,7 @@ impl Member {
         let Some((_, owner)) = wrong else { return };
         let (about, to) = (self.peers[owner].id, self.peers[sender].id);
         let Some(link) = self.peers[sender].link else {
-            // The real server writes that it sends one, whether or not it can.
+            // Redis logs that it sends an UPDATE even when there is no link.
             return server.out().note(Fact::Logged(Notice::UpdateUnsent { to, about }));
         };
         if server.profile().breaks(BrokenRule::WithholdsUpdates) {
@@ -123,7 +125,7 @@ impl Member {
         server.out().end(scope);
     }
 
-    /// What an UPDATE says of a node: without the slots that it does not claim itself.
+    /// Builds the UPDATE payload for a master, without the slots that it no longer claims.
     fn update_about(&self, owner: PeerIdx) -> Update {
         let cold = self.peers.cold(owner);
         let mut slots = cold.slots().clone();
@@ -133,7 +135,7 @@ impl Member {
         Update { id: self.peers[owner].id, config_epoch: cold.config_epoch, slots }
     }
 
-    /// An UPDATE message: somebody corrects my view of a third node, or of myself.
+    /// Handles an UPDATE message, which is about another node or this one.
     pub(super) fn on_update(&mut self, update: &Update, server: &mut Server) {
         let about = update.id;
         let ignored = |why| Fact::UpdateIgnored { about, why };
@@ -157,7 +159,8 @@ impl Member {
         self.update_slots(index, update.config_epoch, &update.slots, server);
     }
 
-    /// Rules 1 to 3, and what follows from them (`clusterUpdateSlotsConfigWith`).
+    /// Applies a master's slot claims (rules 1 to 3) and their consequences
+    /// (`clusterUpdateSlotsConfigWith`).
     fn update_slots(
         &mut self,
         sender: PeerIdx,
@@ -197,7 +200,7 @@ impl Member {
         self.follow_slots(sender, mine, claimed, &taken, server);
     }
 
-    /// Rule 2.
+    /// Whether a claim with config epoch `epoch` takes the slot from its current owner (rule 2).
     fn gives_way(&self, slot: Slot, owner: Option<PeerIdx>, epoch: u64, server: &Server) -> bool {
         let Some(owner) = owner else { return true };
         if owner == MYSELF && server.profile().breaks(BrokenRule::NeverYields) {
@@ -206,7 +209,7 @@ impl Member {
         self.slots.unclaimed.contains(slot) || self.peers.cold(owner).config_epoch < epoch
     }
 
-    /// Notes how many slots each owner lost, and the first of them.
+    /// Emits one `SlotsMoved` per previous owner, with the number of slots and the first of them.
     fn note_moved_slots(&mut self, to: PeerIdx, epoch: u64, taken: &[Taken], server: &mut Server) {
         let mut sums: Vec<(Taken, u16)> = Vec::new();
         for &taken in taken {
@@ -225,7 +228,8 @@ impl Member {
         }
     }
 
-    /// What a change of owners means for this node's own role and keys.
+    /// Reacts to slots that changed owner: becomes a replica of the new owner or of its master's
+    /// master, or deletes the lost slots' keys.
     fn follow_slots(
         &mut self,
         sender: PeerIdx,
@@ -244,8 +248,8 @@ impl Member {
         } else if let Some(grandmaster) = self.grandmaster() {
             self.become_replica_of(grandmaster, ReplicaReason::SubReplica, server);
         } else {
-            // A replica seldom has slots of its own, and the keys of its master's are its master's
-            // concern.
+            // Only this node's own slots: a replica leaves the keys of its master's slots to the
+            // master.
             let lost = taken_from(MYSELF).map(|taken| taken.slot);
             let has_keys = |slot: &Slot| server.keyspace().count_in_slot(*slot) > 0;
             let lost: Vec<Slot> = lost.filter(has_keys).collect();
@@ -253,7 +257,7 @@ impl Member {
         }
     }
 
-    /// My master's master, if my master turned out to be a replica, and not mine.
+    /// The master of this node's master, unless that is this node itself.
     fn grandmaster(&self) -> Option<PeerIdx> {
         let master = self.peers.me().master?;
         let grandmaster = self.peers[master].master?;
@@ -261,7 +265,7 @@ impl Member {
     }
 }
 
-/// A slot that a message moved, and the owner that it had.
+/// A slot that changed owner, and its previous owner.
 #[derive(Clone, Copy)]
 struct Taken {
     slot: Slot,
@@ -274,8 +278,8 @@ mod tests {
     use crate::cluster::test_member;
     use crate::words::{Addr, Dice, NodeId};
 
-    /// A node, and two masters that it knows; the first claims slots 0 and 5 at epoch 5, then no
-    /// longer slot 5.
+    /// A node that knows two masters. The first claimed slots 0 and 5 at epoch 5, then stopped
+    /// claiming slot 5.
     struct Scene {
         member: Member,
         server: Server,
@@ -330,7 +334,7 @@ mod tests {
         assert_eq!(scene.owner(), Some(scene.other));
     }
 
-    /// Somebody of whom nothing but the name is known says that it is a replica.
+    /// A node known only by its id reports that it is a replica.
     #[test]
     fn a_node_without_a_role_stays_without_one_when_it_names_its_master() {
         let Scene { mut member, mut server, one, other } = Scene::new();

@@ -1,10 +1,11 @@
-//! Receiving a bus message: the order of its effects.
+//! Processing of received bus messages.
 //!
-//! The rule (Redis 7.0, `cluster.c: clusterProcessPacket`): first who sent it, then its epochs and
-//! offset; a ping or meet is answered at once on the same link, before the rest of it is read; then
-//! handshake, address, pong, role, slots, collision, gossip.
+//! The rule (Redis 7.0, `cluster.c: clusterProcessPacket`): first the sender is identified, then
+//! its epochs and offset are applied. A PING or MEET is answered at once on the same link, before
+//! the rest is processed. Then follow handshake, address, pong, role, slots, epoch collision and
+//! gossip.
 //!
-//! Whether a message would change anything at all is asked in `calm`, which follows what is here.
+//! `has_news` mirrors these checks for fast-forward, and must be kept in sync with them.
 
 use std::net::Ipv4Addr;
 
@@ -17,7 +18,7 @@ use crate::port::notice::Notice;
 use crate::server::{Reach, Server};
 use crate::words::{Addr, ConnId, NodeId};
 
-/// The link on which a message came, and the address at its other end.
+/// The link on which a message arrived, and the remote IP.
 #[derive(Clone, Copy)]
 struct Via {
     conn: ConnId,
@@ -67,7 +68,7 @@ impl Member {
         }
     }
 
-    /// Who a link belongs to, or else whose name the header states, if it is known
+    /// Identifies a message's sender: the link's peer, or else the known node with the header's id
     /// (`getNodeFromLinkAndMsg`).
     fn sender_of(&self, link: Link, header: &Header) -> Option<PeerIdx> {
         let tied = match link {
@@ -124,8 +125,8 @@ impl Member {
         self.forget_with(&message.header, server);
     }
 
-    /// A node learns its own address from the socket on which it is met, or pinged if it has none;
-    /// one that announces another knows it already.
+    /// Sets this node's own IP from the local address of an inbound link: on MEET, or on PING if it
+    /// is unknown. Skipped if an IP is announced.
     fn learn_own_address(&mut self, via: Via, kind: Kind, server: &mut Server) {
         let Link::FromPeer { at, .. } = via.link else { return };
         if self.announces_ip(server) {
@@ -139,7 +140,7 @@ impl Member {
         }
     }
 
-    /// A MEET from a stranger: a handshake back.
+    /// Handles a MEET from an unknown node by starting a handshake with it.
     fn meet_back(&mut self, via: Via, header: &Header, server: &mut Server) {
         let ip = if header.addr.ip.is_unspecified() { via.from } else { header.addr.ip };
         let addr = Addr { ip, ..header.addr };
@@ -149,8 +150,8 @@ impl Member {
         self.todo.save = true;
     }
 
-    /// The name in an answer on my own link: ends a handshake, or must be the name that I know.
-    /// Whether the message is to be read further.
+    /// Checks the sender id of a message on an outbound link: it completes a handshake, or must
+    /// match the known id. Returns whether to continue processing the message.
     fn know_peer(
         &mut self,
         via: Via,
@@ -174,11 +175,12 @@ impl Member {
         *flags = flags.without(Flags::HANDSHAKE).with(role);
         server.out().note(Fact::PeerLearned { peer: header.sender, from: None });
         self.todo.save = true;
-        // The sender had no name yet when this message came, so only its pong counts.
+        // The sender was unknown when this message arrived, so only its pong is processed.
         true
     }
 
-    /// Another node answers at a peer's address: the peer is somewhere else, nobody knows where.
+    /// Returns whether the sender id matches the link's peer. If not, flags the peer NOADDR and
+    /// closes the link.
     fn check_name(
         &mut self,
         conn: ConnId,
@@ -198,8 +200,8 @@ impl Member {
         false
     }
 
-    /// A known node says on a link that is not this node's own to it that it is at another address
-    /// (`nodeUpdateAddressIfNeeded`).
+    /// Updates a known sender's address from its header, unless the message came on the outbound
+    /// link to it (`nodeUpdateAddressIfNeeded`).
     fn update_address(&mut self, via: Via, sender: PeerIdx, header: &Header, server: &mut Server) {
         let is_own_link = matches!(via.link, Link::ToPeer { peer, .. } if peer == sender);
         if is_own_link || sender == MYSELF {
@@ -218,7 +220,7 @@ impl Member {
     }
 }
 
-/// What a node says that is not known counts for nothing.
+/// Emits a fact for an ignored FAIL, UPDATE or MFSTART from an unknown node.
 fn ignore_stranger(from: NodeId, said: &Body, server: &mut Server) {
     server.out().note(match *said {
         Body::Fail(about) => Fact::FailIgnored { from, about },

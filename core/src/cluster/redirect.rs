@@ -1,23 +1,23 @@
-//! Redirects: does this node serve these keys, and if not, who does?
+//! Command routing: MOVED, ASK, CROSSSLOT, TRYAGAIN and CLUSTERDOWN.
 //!
 //! The rule (Redis 7.0, `cluster.c: getNodeByQuery, clusterRedirectClient`), in the order in which
-//! it is checked, for the keys of one call, or of all that EXEC would run:
-//! 1. No keys: every node answers.
+//! it is checked, for the keys of one command, or of all that EXEC would run:
+//! 1. No keys: any node serves the command.
 //! 2. The first key's slot has no owner: CLUSTERDOWN Hash slot not served.
 //! 3. Another key is in another slot: CROSSSLOT, even if the slot is not mine and the cluster down.
 //! 4. The cluster's state is fail: CLUSTERDOWN, unless reads are allowed then and this is one.
 //!    Shard channels are served then, unless a setting forbids it.
 //! 5. The slot is open: MIGRATE runs here.
-//! 6. The slot is mine and migrating, and a key is missing here: if others of the call are here,
-//!    TRYAGAIN; if none is, ASK, to the node that gets the slot.
-//! 7. The slot is importing, and the client said ASKING (or the command implies it): here; but a
-//!    call of several keys, one of which is missing, gets TRYAGAIN.
-//! 8. A replica of the owner answers reads of clients that said READONLY, and whatever is about
-//!    shard channels. It knows nothing of open slots: what has moved away reads as missing.
-//! 9. The slot is mine: here. Otherwise MOVED, to the owner that I believe in.
+//! 6. The slot is mine and migrating, and a key is missing here: if other keys of the command are
+//!    here, TRYAGAIN; if none is, ASK, to the target node.
+//! 7. The slot is importing, and the client sent ASKING (or the command implies it): here; but a
+//!    multi-key command with a missing key gets TRYAGAIN.
+//! 8. A replica of the owner serves reads of READONLY clients, and shard channel commands. It is
+//!    unaware of open slots: migrated keys read as missing.
+//! 9. The slot is mine: here. Otherwise MOVED, to the owner in my view.
 //!
-//! A key that is expired counts as missing, and is not deleted by being looked for. Shard
-//! channels are nowhere else, so in an open slot none of them is missing.
+//! An expired key counts as missing, and the lookup does not delete it. Shard channels are not
+//! migrated, so in an open slot none of them is missing.
 
 use bytes::Bytes;
 
@@ -29,8 +29,8 @@ use crate::server::{Asked, Asking, BrokenRule, Client, Reads, Server, is_about_s
 use crate::words::{ConnId, Slot, slot_of_key};
 
 impl Member {
-    /// The nine rules, for the calls that a command would run: itself, or those that EXEC ends. The
-    /// error is the reply.
+    /// Checks that this node can serve a command, or all commands queued for EXEC
+    /// (`getNodeByQuery`, rules 1 to 9). The error is the redirect or error reply.
     pub(super) fn route(
         &self,
         command: &Spec,
@@ -69,9 +69,9 @@ impl Member {
         Err(Reply::error(format!("{word} {slot} {place}")))
     }
 
-    /// Whether a client may go on waiting for a key here (`clusterRedirectBlockedClientIfNeeded`):
-    /// while the cluster is up and the slot is mine, or being imported, or my master's and the
-    /// client only reads.
+    /// Checks that a client may stay blocked on a key (`clusterRedirectBlockedClientIfNeeded`): the
+    /// cluster must be up, and the slot owned or being imported by this node, or owned by its
+    /// master for a READONLY read. The error is the reply.
     pub(super) fn keep_waiting(
         &self,
         key: &Bytes,
@@ -97,12 +97,13 @@ impl Member {
         Err(Reply::error(format!("MOVED {slot} {}", self.place_of(owner, conn, server))))
     }
 
-    /// Where a client finds another node.
+    /// A node's `endpoint:port` for a MOVED or ASK reply.
     fn place_of(&self, index: PeerIdx, conn: ConnId, server: &Server) -> String {
         format!("{}:{}", self.endpoint_of(index, conn, server), self.peers[index].addr.port)
     }
 
-    /// Rule 4.
+    /// Returns CLUSTERDOWN if the cluster state is fail and the command is not allowed then (rule
+    /// 4).
     fn judge_health(&self, command: &Spec, server: &Server) -> Result<(), Reply> {
         if self.state.health == Health::Ok {
             return Ok(());
@@ -122,7 +123,8 @@ impl Member {
         Ok(())
     }
 
-    /// Rules 5 to 7: whether the calls run here because their slot is open.
+    /// Whether the command runs here because its slot is open (rules 5 to 7). The error is ASK or
+    /// TRYAGAIN.
     fn serves_open_slot(
         &self,
         (slot, owner): (Slot, PeerIdx),
@@ -131,7 +133,7 @@ impl Member {
         conn: ConnId,
         server: &Server,
     ) -> Result<bool, Reply> {
-        // Where replicas know of open slots, they matter to whoever reads from one.
+        // In versions whose replicas track open slots, these also apply to READONLY clients.
         let reads = server.client(conn).map(Client::reads);
         if !self.is_master() && reads != Some(Reads::FromReplica) {
             return Ok(false);
@@ -169,7 +171,7 @@ impl Member {
         Ok(true)
     }
 
-    /// Rule 8.
+    /// Whether this node serves the command as a replica of the slot's owner (rule 8).
     fn serves_reads_of(
         &self,
         owner: PeerIdx,

@@ -1,20 +1,22 @@
-//! Replica migration: a replica goes where one is missing.
+//! Replica migration: a spare replica moves to an orphaned master.
 //!
-//! The problem: a master whose last replica died has no heir, while another has two. The idea: of
-//! the masters with the most replicas, one gives one away, and everybody finds out alone which.
+//! The problem: a master whose last replica died cannot be failed over, while another has two
+//! replicas. The idea: one of the masters with the most replicas gives one up, and each replica
+//! decides locally whether it is that one.
 //!
-//! The rule (Redis 7.0, `cluster.c: clusterCron, clusterHandleSlaveMigration`), at every tick of a
-//! replica. An *orphan* is a master with slots, not FAIL, without a replica that is not FAIL, which
-//! may be migrated to: it once had a replica, or got its slots when some master had one.
+//! The rule (Redis 7.0, `cluster.c: clusterCron, clusterHandleSlaveMigration`), in every cron run
+//! of a replica. An *orphan* is a master with slots that is not FAIL, has no replica that is not
+//! FAIL, and has the MIGRATE_TO flag: it once had a replica, or got its slots when some master had
+//! one.
 //! 1. There is an orphan, my master has as many replicas that are not FAIL as any other, at least
 //!    two, and `cluster-allow-replica-migration` is on.
 //! 2. My state is ok.
 //! 3. My master has more than `cluster-migration-barrier` replicas that are neither FAIL nor PFAIL.
 //! 4. Of all replicas of all masters with that many, mine is the smallest id.
-//! 5. The first orphan in the table has been one, as often as this was asked, for more than 5 s:
-//!    its own replicas may still be about to tell that they changed sides.
+//! 5. The first orphan in the table has been orphaned at every check for more than 5 s: after a
+//!    failover, its own replicas may not have announced their new master yet.
 //!
-//! Nothing goes back by itself when the dead replica returns.
+//! A migration is not undone when the dead replica returns.
 
 use super::Member;
 use super::peers::{Flags, MYSELF, PeerIdx, Peers};
@@ -23,26 +25,28 @@ use crate::port::fact::{Fact, MigrationRefused, ReplicaReason};
 use crate::server::Server;
 use crate::words::NodeId;
 
-/// Why a replica did not migrate when it last asked itself, so that it is noted once.
+/// A replica's migration state: the last reason for not migrating, so that it is reported once, and
+/// cached counts.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Migration {
     refused: Option<(NodeId, MigrationRefused)>,
-    /// The last census, and the version of the peers of which it is.
+    /// The last counts, and the peer table version that they were computed from.
     census: Option<(u64, Census)>,
 }
 
-/// What one round over the peers tells of masters and their replicas.
+/// The counts of orphaned masters and working replicas that drive replica migration.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Census {
     orphans: usize,
-    /// The most replicas that are not FAIL at one master.
+    /// The greatest number of non-FAIL replicas of any master.
     most: usize,
-    /// How many this node's own master has.
+    /// The number of non-FAIL replicas of this node's master.
     mine: usize,
 }
 
 impl Member {
-    /// Counts orphans and replicas, if this node is a replica.
+    /// Returns the replica counts, cached per peer table version. All are zero unless this node is
+    /// a replica.
     pub(super) fn count_orphans(&mut self) -> Census {
         let version = self.peers.version();
         match self.migration.census {
@@ -55,8 +59,7 @@ impl Member {
         }
     }
 
-    /// Whether this node may have to go to a master without replicas one day, or has lately thought
-    /// so.
+    /// Whether this replica might migrate to an orphaned master, or declined to at its last check.
     pub(super) fn has_orphans(&self) -> bool {
         let census = self.take_census();
         census.orphans > 0 && census.most > 1 || self.migration.refused.is_some()
@@ -85,7 +88,8 @@ impl Member {
         census
     }
 
-    /// All rules; `census` is of this tick.
+    /// Runs replica migration, rules 1 to 5, with this cron run's counts
+    /// (`clusterHandleSlaveMigration`).
     pub(super) fn consider_migration(&mut self, census: &Census, server: &mut Server) {
         let allowed = server.config().allow_replica_migration.is_on();
         if census.orphans == 0 || census.most < 2 || census.mine != census.most || !allowed {
@@ -99,7 +103,7 @@ impl Member {
         }
     }
 
-    /// Rules 2 and 3.
+    /// Checks the cluster state and the migration barrier (rules 2 and 3).
     fn may_leave(&self, server: &Server) -> Result<(), MigrationRefused> {
         if self.state.health != Health::Ok {
             return Err(MigrationRefused::StateFail);
@@ -116,7 +120,8 @@ impl Member {
         Ok(())
     }
 
-    /// Rules 4 and 5; remembers since when each orphan is one.
+    /// Records since when each master is orphaned, and migrates if this replica is the candidate
+    /// and the delay has passed (rules 4 and 5).
     fn look_for_orphan(&mut self, most: usize, server: &mut Server) {
         let now_ms = server.now_ms();
         for index in self.peers.indices().to_vec() {
@@ -142,7 +147,8 @@ impl Member {
         }
     }
 
-    /// A master that may be migrated to and has no replica that lives; it need not serve.
+    /// Whether a node is a non-FAIL master with MIGRATE_TO and no working replica. Its slots are
+    /// not checked.
     fn is_orphan(&self, index: PeerIdx) -> bool {
         let peer = &self.peers[index];
         let has_replica = peer.is_master() && living_replicas(&self.peers, index) > 0;
@@ -155,7 +161,8 @@ impl Member {
         self.peers.indices().iter().copied().find(is_it)
     }
 
-    /// Rule 4: the smallest id of all replicas of the masters that have the most; FAIL ones too.
+    /// The replica with the smallest id among those of the masters with the most replicas,
+    /// including FAIL ones (rule 4).
     fn candidate(&self, most: usize) -> PeerIdx {
         let rich = |&index: &PeerIdx| {
             self.peers[index].is_master() && living_replicas(&self.peers, index) == most
@@ -179,7 +186,7 @@ impl Member {
     }
 }
 
-/// The replicas of a master that are not FAIL (`clusterCountNonFailingSlaves`).
+/// Counts the replicas of a master that are not FAIL (`clusterCountNonFailingSlaves`).
 fn living_replicas(peers: &Peers, master: PeerIdx) -> usize {
     peers.replicas_of(master).filter(|&replica| !peers[replica].is_fail()).count()
 }

@@ -1,23 +1,22 @@
-//! CLUSTER SETSLOT: a person opens a slot, closes it, or says whose it is.
+//! CLUSTER SETSLOT: opens, closes or reassigns a slot.
 //!
-//! The problem: a slot must change owners without a moment in which two nodes, or none, may answer
-//! for a key. The idea: first both sides open the slot, then the keys move, and last the new owner
-//! is named, to the taker first. Each call tells one node one thing; nobody checks that the others
-//! were told.
+//! The problem: a slot must change owners without a time at which two nodes, or none, serve a key.
+//! The idea: first both sides open the slot, then the keys move, and last the new owner is set, on
+//! the target first. Each command changes one node; nothing checks that the others were updated.
 //!
 //! The rule (Redis 7.0, `cluster.c: clusterCommand`), in the order in which it is checked:
-//! 1. Only masters, and only slots that there are.
+//! 1. The node is a master, and the slot number is valid.
 //! 2. MIGRATING: the slot is mine, the target is known and a master.
 //! 3. IMPORTING: the slot is not mine, the source is known and a master.
-//! 4. STABLE: both marks go.
+//! 4. STABLE: both marks are cleared.
 //! 5. NODE: the owner is known and a master; I may not give away a slot whose keys I hold. A slot
-//!    without keys migrates no longer. Whoever gave its last slot away becomes a replica of the
-//!    taker. Whoever gets a slot that it was importing takes a new config epoch, without asking
-//!    anybody, so that its claim is greater than the source's; and it tells everybody at once.
+//!    without keys stops migrating. A node that gives away its last slot becomes a replica of the
+//!    new owner. A node that gets a slot it was importing bumps its config epoch without consensus,
+//!    so that its claim beats the source's, and broadcasts a PONG at once.
 //!
-//! Valkey (8.1, `cluster_legacy.c: clusterCommandSetSlot`) gives the call to the replicas first,
-//! and waits until all of them have it, for two seconds or as long as TIMEOUT says. They do the
-//! same to the slot, so that whoever succeeds this node goes on with it.
+//! Valkey (8.1, `cluster_legacy.c: clusterCommandSetSlot`) first propagates the command to the
+//! replicas and waits until all have acknowledged it, for two seconds or the given TIMEOUT. They
+//! apply the same change, so that the migration survives a failover.
 
 use bytes::Bytes;
 
@@ -40,7 +39,7 @@ pub(super) static ROWS: &[MemberRow] = &[MemberRow {
     run: set_slot,
 }];
 
-/// What is to become of a slot, and the node at the other side.
+/// A parsed CLUSTER SETSLOT action, with its node argument.
 #[derive(Clone, Copy)]
 enum Change {
     Migrates(PeerIdx),
@@ -49,7 +48,7 @@ enum Change {
     Goes(PeerIdx),
 }
 
-/// How long a call waits for replicas, if it does not say so.
+/// How long SETSLOT waits for replicas if no TIMEOUT is given.
 const CONFIRMATION_MS: u64 = 2_000;
 
 fn set_slot(member: &mut Member, conn: ConnId, args: &[Bytes], server: &mut Server) -> Replied {
@@ -71,7 +70,8 @@ fn set_slot(member: &mut Member, conn: ConnId, args: &[Bytes], server: &mut Serv
     Ok(Reply::ok())
 }
 
-/// Until when a call waits for replicas, in ms; 0 is for ever.
+/// Parses the TIMEOUT option into a deadline for the replicas' acknowledgements, in ms; 0 means
+/// none.
 fn read_wait(words: &[Bytes], server: &Server) -> Result<i64, Reply> {
     let mut until_ms = (server.now_ms() + CONFIRMATION_MS) as i64;
     for (place, _) in words.iter().enumerate().filter(|(_, word)| is_timeout(word)) {
@@ -85,7 +85,8 @@ fn is_timeout(word: &[u8]) -> bool {
     word.eq_ignore_ascii_case(b"timeout")
 }
 
-/// Does to a slot what the master does to it.
+/// Applies a CLUSTER SETSLOT from the replication stream. Other commands and invalid ones are
+/// ignored.
 pub(super) fn obey(member: &mut Member, args: &[Bytes], server: &mut Server) {
     let [family, command, slot, words @ ..] = args else { return };
     if !family.eq_ignore_ascii_case(b"cluster") || !command.eq_ignore_ascii_case(b"setslot") {
@@ -99,7 +100,7 @@ pub(super) fn obey(member: &mut Member, args: &[Bytes], server: &mut Server) {
 }
 
 impl Member {
-    /// What a call asks for, if it may be done; the error is the reply.
+    /// Parses and validates a SETSLOT action; the error is the reply.
     fn judge(&self, slot: Slot, words: &[Bytes], server: &Server) -> Result<Change, Reply> {
         let (owner, may_wait) = (self.slots.owner(slot), server.profile().replicas_know_open_slots);
         let action = words.first().map(|word| word.to_ascii_lowercase()).unwrap_or_default();
@@ -125,7 +126,7 @@ impl Member {
         }
     }
 
-    /// The node at the other side of an open slot.
+    /// Looks up and validates the node argument of MIGRATING or IMPORTING.
     fn other_side(&self, id: &[u8], server: &Server) -> Result<PeerIdx, Reply> {
         let index = find_or(self, id, "I don't know about node")?;
         if index == MYSELF && server.profile().slots_open_to_others_only {
@@ -141,7 +142,7 @@ impl Member {
         Ok(index)
     }
 
-    /// Rule 5, as far as it refuses.
+    /// Validates SETSLOT NODE (rule 5); the error is the reply.
     fn judge_owner(&self, slot: Slot, id: &[u8], server: &Server) -> Result<Change, Reply> {
         let owner = self.unless_replica(find_node(self, id)?)?;
         let has_keys = server.keyspace().count_in_slot(slot) > 0;
@@ -175,7 +176,7 @@ impl Member {
         self.todo.update_state_and_save();
     }
 
-    /// Rule 5, as far as it changes something.
+    /// Applies SETSLOT NODE (rule 5).
     fn set_owner(&mut self, slot: Slot, owner: PeerIdx, server: &mut Server) {
         if server.keyspace().count_in_slot(slot) == 0 {
             self.open.migrating.remove(&slot);

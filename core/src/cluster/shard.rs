@@ -1,19 +1,20 @@
-//! Shards: a master and its replicas, whoever of them leads.
+//! Shard ids: the identity of a master and its replicas across failovers.
 //!
-//! The problem: a node that learns of a failover must know whether a slot went to somebody else, or
-//! only from a master to its own replica. The idea: each shard has an id, which its nodes tell and
-//! which outlives its masters.
+//! The problem: a node that sees slots change owner must know whether they went to another shard,
+//! or only from a master to its own replica. The idea: each shard has an id, which its nodes
+//! announce and which outlives its masters.
 //!
 //! The rule (Redis 8.0, `cluster_legacy.c: updateShardId, clusterProcessPingExtensions,
 //! clusterProcessPacket`; Redis 7.0 has no such ids):
 //! 1. A new node has a shard of its own; a replica has that of its master.
-//! 2. What a master says of its shard holds for its replicas too. What a replica says counts if its
-//!    master says the same.
-//! 3. A master that turns out to follow another node of its shard has lost its slots to that one.
+//! 2. The shard id that a master announces applies to its replicas too. The one that a replica
+//!    announces counts only if it matches its master's.
+//! 3. A master that turns out to replicate another node of its shard has lost its slots to that
+//!    node.
 //!
-//! In Valkey (8.1, `clusterUpdateSlotsConfigWith, clusterMoveNodeSlots`) the marks of an open slot
-//! follow, too: if its other side fails over, the slot stays open for the successor, and if the
-//! slot goes to another shard it is closed.
+//! In Valkey (8.1, `clusterUpdateSlotsConfigWith, clusterMoveNodeSlots`) open slots are updated
+//! too: if the other node of the migration fails over, the slot stays open for its successor, and
+//! if the slot goes to another shard it is closed.
 
 use super::Member;
 use super::peers::{Flags, MYSELF, PeerIdx};
@@ -22,18 +23,18 @@ use crate::server::Server;
 use crate::words::{NodeId, Slot, SlotSet};
 
 impl Member {
-    /// The id of a node's shard; nothing if shards have none.
+    /// A node's shard id; `None` if it is unknown or the version has no shard ids.
     pub(super) fn shard_of(&self, index: PeerIdx) -> Option<NodeId> {
         self.peers.cold(index).seldom().shard
     }
 
-    /// Whether two nodes say that they belong together.
+    /// Whether two nodes have the same known shard id.
     pub(super) fn are_one_shard(&self, one: PeerIdx, other: PeerIdx) -> bool {
         let shard = self.shard_of(one);
         shard.is_some() && shard == self.shard_of(other)
     }
 
-    /// This node begins a shard of its own.
+    /// Gives this node a new random shard id, in versions that have shard ids.
     pub(super) fn found_shard(&mut self, server: &mut Server) {
         if server.profile().shards_have_ids {
             let id = NodeId::random(server.dice());
@@ -41,7 +42,7 @@ impl Member {
         }
     }
 
-    /// Rule 1: a replica belongs to its master's shard.
+    /// Copies a master's shard id to its replica (rule 1).
     pub(super) fn join_shard_of(&mut self, replica: PeerIdx, master: PeerIdx) {
         let shard = self.shard_of(master);
         if shard.is_some() {
@@ -49,7 +50,7 @@ impl Member {
         }
     }
 
-    /// Rule 2.
+    /// Applies the shard id in a sender's header (`updateShardId`, rule 2).
     pub(super) fn learn_shard(&mut self, sender: PeerIdx, header: &Header) {
         if header.shard.is_none() || header.shard == self.shard_of(sender) {
             return;
@@ -65,21 +66,22 @@ impl Member {
         self.todo.save = true;
     }
 
-    /// Rule 3: the node of its own shard that a master says it follows now.
+    /// The master named in a sender's header, if it is in the sender's shard (rule 3).
     pub(super) fn heir_in_shard(&self, sender: PeerIdx, header: &Header) -> Option<PeerIdx> {
         let heir = self.peers.find(header.master?)?;
         self.are_one_shard(sender, heir).then_some(heir)
     }
 
-    /// Whether a master says that it follows another node of its shard, in a message from before
-    /// its last promotion.
+    /// Whether a header is stale: it shows a master as a replica of its own shard, with a config
+    /// epoch from before its last promotion.
     pub(super) fn is_old_role(&self, sender: PeerIdx, header: &Header) -> bool {
         let heir = self.heir_in_shard(sender, header).filter(|_| self.peers[sender].is_master());
         let epoch = |index| self.peers.cold(index).config_epoch;
         heir.is_some_and(|heir| epoch(sender).max(epoch(heir)) > header.config_epoch)
     }
 
-    /// Rule 3. What is older than the master's last claim changes nothing.
+    /// Moves a demoted master's slots to its successor (rule 3). Does nothing if the header is
+    /// older than the master's last claim.
     pub(super) fn give_slots_to_heir(
         &mut self,
         sender: PeerIdx,
@@ -104,7 +106,7 @@ impl Member {
         self.peers.cold_mut(heir).config_epoch = header.config_epoch;
     }
 
-    /// Somebody has taken an open slot.
+    /// Closes or redirects an open slot after a node has claimed it (Valkey).
     pub(super) fn follow_taken(&mut self, slot: Slot, taker: PeerIdx) {
         if !self.are_one_shard(taker, MYSELF) {
             self.open.migrating.remove(&slot);
@@ -119,8 +121,9 @@ impl Member {
         }
     }
 
-    /// Open slots that a master does not claim: it may have succeeded the one to which they go; or
-    /// it has given them away, and only this node does not know yet that they are its own.
+    /// Updates the open slots that a sending master does not claim (Valkey). A migrating slot is
+    /// retargeted if the sender has replaced its target. An importing slot that its source has
+    /// given up becomes this node's own.
     pub(super) fn follow_left(
         &mut self,
         sender: PeerIdx,
@@ -149,8 +152,8 @@ impl Member {
         }
     }
 
-    /// How many shards come before that of this replica, since their masters have failed too and
-    /// their ids are smaller (Valkey 8.1, `cluster_legacy.c: clusterGetFailedPrimaryRank`).
+    /// The number of other failed shards with a smaller shard id, which hold their elections first
+    /// (Valkey 8.1, `cluster_legacy.c: clusterGetFailedPrimaryRank`).
     pub(super) fn shard_rank(&self, server: &Server) -> u64 {
         if server.profile().shard_delay_ms == 0 {
             return 0;
@@ -170,7 +173,7 @@ impl Member {
         self.peers.indices().iter().filter(comes_before).count() as u64
     }
 
-    /// Whether all replicas of a master say that it has failed (Valkey 9, `cluster_legacy.c:
+    /// Whether all replicas of a master report it as failed (Valkey 9, `cluster_legacy.c:
     /// clusterAllReplicasThinkPrimaryIsFail`).
     pub(super) fn all_replicas_know_of_failure(&self, master: PeerIdx) -> bool {
         let mut replicas = self.peers.replicas_of(master);

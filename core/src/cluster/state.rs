@@ -1,14 +1,14 @@
-//! The state of the cluster, as one node sees it: does it serve its slots, or answer CLUSTERDOWN?
+//! The cluster state in one node's view: ok, or fail (CLUSTERDOWN).
 //!
 //! The rule (Redis 7.0, `cluster.c: clusterUpdateState`), in the order in which it is checked:
-//! 1. A master whose state is fail waits 2 s from its start before anything else is looked at, so
-//!    that the others can tell it what changed while it was away.
+//! 1. A master whose state is fail waits 2 s from its start before anything else is checked, so
+//!    that it can learn what changed while it was down.
 //! 2. With full coverage required: a slot without an owner, or with a FAIL owner, means fail. A
 //!    PFAIL owner does not.
-//! 3. If fewer than a majority of the masters with slots are free of PFAIL and FAIL in my eyes, I
+//! 3. If fewer than a majority of the masters with slots are free of PFAIL and FAIL in my view, I
 //!    am in a minority: fail.
-//! 4. A master that may turn to ok waits, from the last moment in a minority, for node-timeout
-//!    (at least 0.5 s, at most 5 s).
+//! 4. Before changing to ok, a master waits for node-timeout (at least 0.5 s, at most 5 s) since it
+//!    was last in a minority.
 
 use super::Member;
 use super::peers::Flags;
@@ -16,11 +16,12 @@ use crate::port::bus::Health;
 use crate::port::fact::{Fact, StateHeld, StateReason};
 use crate::server::Server;
 
-/// What a node thinks of the cluster as a whole.
+/// The cluster state (ok or fail) in this node's view, with the size and timers that determine it.
 #[derive(Clone, Debug)]
 pub struct ClusterState {
     pub(super) health: Health,
-    /// Masters with at least one slot, at the last evaluation; 1 before the first.
+    /// The number of masters with slots at the last evaluation (`cluster_size`); 1 before the
+    /// first.
     pub(super) size: u64,
     first_asked_ms: Option<u64>,
     minority_ms: u64,
@@ -40,12 +41,12 @@ impl Default for ClusterState {
 }
 
 impl Member {
-    /// How many masters with slots make a majority, the failed ones counted in the total.
+    /// The quorum: a majority of the masters with slots, failed ones included in the total.
     pub(super) fn majority(&self) -> u64 {
         self.state.size / 2 + 1
     }
 
-    /// Whether it has only just started, as a master that does not serve yet.
+    /// Whether this node is a master that has just started and does not serve yet (rule 1).
     pub(super) fn is_newcomer(&self, server: &Server) -> bool {
         let first_ms = self.state.first_asked_ms.unwrap_or(server.now_ms());
         self.peers.me().is_master()
@@ -53,7 +54,7 @@ impl Member {
             && server.now_ms() < first_ms + server.profile().writable_delay_ms
     }
 
-    /// Evaluates the state of the cluster anew.
+    /// Recomputes the cluster state (`clusterUpdateState`).
     pub(super) fn update_state(&mut self, server: &mut Server) {
         let now_ms = server.now_ms();
         let first_ms = *self.state.first_asked_ms.get_or_insert(now_ms);
@@ -79,7 +80,7 @@ impl Member {
         }
     }
 
-    /// Rule 2; the error says what is not covered.
+    /// Checks slot coverage if `cluster-require-full-coverage` is on (rule 2).
     fn judge_coverage(&self, server: &Server) -> Result<(), StateReason> {
         if !server.config().require_full_coverage.is_on() {
             return Ok(());
@@ -92,7 +93,7 @@ impl Member {
         failed_owner.map_or(Ok(()), |peer| Err(StateReason::OwnerFailed(peer.id)))
     }
 
-    /// The masters with slots, and how many of them are neither PFAIL nor FAIL in this node's eyes.
+    /// Returns the number of masters with slots, and how many of them are neither PFAIL nor FAIL.
     fn count_masters(&self) -> (u64, u64) {
         let mut size = 0;
         let mut reachable = 0;
@@ -106,7 +107,7 @@ impl Member {
         (size, reachable)
     }
 
-    /// Rule 4.
+    /// Sets the state to ok, unless this master's rejoin delay has not passed (rule 4).
     fn turn_ok(&mut self, server: &mut Server) {
         let (least, most) = server.profile().rejoin_delay_ms;
         let rejoin_ms = self.state.minority_ms + server.config().node_timeout_ms.clamp(least, most);
@@ -119,7 +120,7 @@ impl Member {
         server.out().note(Fact::StateChanged { to: Health::Ok, why: StateReason::AllCovered });
     }
 
-    /// A wait is said once.
+    /// Emits `StateHeld`, once per delay.
     fn hold_state(&mut self, why: StateHeld, until_ms: u64, server: &mut Server) {
         if self.state.held != Some(why) {
             self.state.held = Some(why);

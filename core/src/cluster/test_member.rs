@@ -1,4 +1,4 @@
-//! A member and its server for unit tests, which know no other node.
+//! Unit test fixture: a single node's cluster state and server.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use super::{Beginning, Durable, Member};
 use crate::server::{Config, Found, Profile, Server, Start};
 use crate::words::{Addr, Dice, Time};
 
-/// As it was saved, or new; the clock stands at unix time 1,000 seconds.
+/// Creates a node, from a saved nodes.conf if one is given. Its clock is at Unix time 1,000 s.
 pub(crate) fn member(port: u16, durable: Option<Arc<Durable>>) -> (Member, Server) {
     let (addr, now) = (Addr::loopback(port), Time::from_millis(1_000_000));
     let mut dice = Dice::new(1, &port.to_string(), 0);

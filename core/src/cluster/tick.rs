@@ -1,18 +1,18 @@
-//! The tick: what a node does ten times a second without being asked.
+//! The cluster cron, which runs ten times a second.
 //!
 //! The rule (Redis 7.0, `cluster.c: clusterCron`, `replication.c: replicationCron`):
-//! 1. First pass over the peers: count the suspects, end handshakes that took too long, open
-//!    missing links.
-//! 2. Every tenth tick, ping one of five random peers: the one whose last pong is oldest.
-//! 3. Second pass: drop links on which nothing comes, ping whoever has been silent for half of
-//!    node-timeout, suspect whoever is silent for longer than node-timeout.
-//!    A master that was asked to hand over pings the replica that asked, every time.
-//! 4. A manual failover that took too long ends. A replica sees to its election, and to masters
-//!    that have no replica; whoever has news, or is in state fail, evaluates the state.
+//! 1. First pass over the peers: count the PFAIL nodes, drop timed-out handshakes, open missing
+//!    links.
+//! 2. In every tenth run, ping one of five random peers: the one whose last pong is oldest.
+//! 3. Second pass: close links that receive nothing, ping nodes that have been silent for half of
+//!    node-timeout, flag as PFAIL those silent for longer than node-timeout. A master in a manual
+//!    failover pings its replica in every run.
+//! 4. Abort a timed-out manual failover. A replica runs its election and replica migration. The
+//!    cluster state is recomputed if something changed or the state is fail.
 //!
-//! Once a second replication does its own rounds.
+//! The replication cron runs separately, once a second.
 //!
-//! While all nodes are calm, the pings of rules 2 and 3 are somebody else's work (`calm`).
+//! During fast-forward, the world performs the pings of rules 2 and 3.
 
 use super::Member;
 use super::links::Link;
@@ -22,7 +22,7 @@ use crate::port::fact::Fact;
 use crate::server::Server;
 use crate::words::Dice;
 
-/// A handshake is given up after node-timeout, but not before this, in ms.
+/// The lower bound of the handshake timeout, which is otherwise node-timeout.
 const HANDSHAKE_LEAST_MS: u64 = 1_000;
 const RANDOM_PEERS: usize = 5;
 
@@ -48,7 +48,7 @@ impl Member {
         }
     }
 
-    /// A replica without a stream to follow, whose master has an address by now, follows it.
+    /// Starts replication if this replica is not replicating and its master's address is known.
     fn follow_master(&mut self, server: &mut Server) {
         let Some(master) = self.peers.me().master else { return };
         let is_known = !self.peers[master].addr.ip.is_unspecified();
@@ -57,8 +57,8 @@ impl Member {
         }
     }
 
-    /// Rule 1. If nothing has changed since the last time, and nobody was in handshake then, there
-    /// is nothing to do.
+    /// Counts PFAIL nodes, drops timed-out handshakes and opens missing links (rule 1). Skipped if
+    /// the peer table is unchanged and had no handshake last time.
     fn see_to_links(&mut self, server: &mut Server) {
         if self.linked_at == Some(self.peers.version()) {
             return;
@@ -88,7 +88,7 @@ impl Member {
         self.linked_at = (!in_handshake).then(|| self.peers.version());
     }
 
-    /// Rule 2.
+    /// Pings the peer with the oldest pong among five random ones (rule 2).
     fn ping_random_peer(&mut self, server: &mut Server) {
         let peers = &self.peers;
         let oldest = draw_oldest(server.dice(), peers.len(), |place| {
@@ -105,12 +105,13 @@ impl Member {
         }
     }
 
-    /// Whose last pong came before this is to be pinged.
+    /// The cutoff for pings: a peer whose last pong is before this time, half a node-timeout ago,
+    /// is pinged.
     pub(super) fn old_pong_ms(&self, server: &Server) -> u64 {
         server.now_ms().saturating_sub(server.config().node_timeout_ms / 2)
     }
 
-    /// Rule 3. Mostly nothing is pending and every pong is young.
+    /// Checks each peer that has a pending ping or an old pong (rule 3). Usually there is none.
     fn watch_peers(&mut self, server: &mut Server) {
         let hands_over = self.heir().is_some();
         let old_ms = self.old_pong_ms(server);
@@ -143,8 +144,8 @@ impl Member {
         }
     }
 
-    /// A link as old as node-timeout, on which a ping has waited for half of it and nothing came:
-    /// the connection itself may be the problem, so it is made anew.
+    /// Closes a link older than node-timeout if a ping has been pending and no data has arrived for
+    /// half of it. The connection itself may be broken, so it is reopened.
     fn drop_silent_link(&mut self, index: PeerIdx, server: &mut Server) {
         let now_ms = server.now_ms();
         let timeout_ms = server.config().node_timeout_ms;
@@ -163,7 +164,7 @@ impl Member {
         }
     }
 
-    /// Forgets a peer with all that hangs on it (`clusterDelNode`).
+    /// Deletes a peer with its slots, open slots and links (`clusterDelNode`).
     pub(super) fn delete_peer(&mut self, index: PeerIdx, server: &mut Server) {
         self.slots.free_all_of(&mut self.peers, index);
         self.open.forget(index);
@@ -175,8 +176,8 @@ impl Member {
     }
 }
 
-/// Rule 2: of five random peers, given by their places among so many, the one whose last pong is
-/// oldest; `pong_ms` tells when that was, unless the peer is not to be pinged.
+/// Samples five of `known` peers and returns the position of the one with the oldest pong.
+/// `pong_ms` returns a peer's last pong time, or `None` if it must not be pinged.
 pub fn draw_oldest(
     dice: &mut Dice,
     known: usize,

@@ -1,52 +1,51 @@
-//! What a node does before it goes back to sleep.
+//! Deferred cluster work, done before the event loop sleeps.
 //!
-//! The rule (Redis 7.0, `cluster.c: clusterBeforeSleep`): while an input is handled, only the wish
-//! to act is noted; afterwards, in this order, a manual failover and the election are looked at,
-//! the state evaluated, and nodes.conf written. What was queued for others leaves only then, so
-//! that a vote or a promotion is on disk before anybody hears of it. What is wished for meanwhile
-//! is left to the next turn of the loop (`ae.c`), which follows at once if a link has something to
-//! write, else with the next message or tick. Then (`server.c: beforeSleep`) clients whose wait is
-//! over are woken and served, replicas are asked how far they are if a client waits for that, and
-//! what was said to clients is sent.
+//! The rule (Redis 7.0, `cluster.c: clusterBeforeSleep`): while an input is handled, work is only
+//! flagged. Afterwards, in this order, the manual failover and the election are handled, the state
+//! is recomputed, and nodes.conf is written. Queued messages are sent only then, so that a vote or
+//! a promotion is on disk before any other node sees it. Work flagged meanwhile waits for the next
+//! iteration of the event loop (`ae.c`), which follows at once if a link has data to write, else
+//! with the next message or cron run. Then (`server.c: beforeSleep`) unblocked clients are served,
+//! replicas are sent GETACK if a client waits for them, and pending replies are written.
 
 use super::Member;
 use crate::port::Effect;
 use crate::server::Server;
 
-/// The wishes of one input.
+/// The work deferred to `before_sleep` (Redis: `todo_before_sleep`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Todo {
-    /// Whether the keys and the slots have been held against each other.
+    /// Whether the loaded keys have been checked against the slot configuration.
     pub(super) verified: bool,
     pub(super) manual_failover: bool,
-    /// The settings changed: they may say otherwise of this node's own address and name.
+    /// The configuration changed, so the announced address and hostname must be reapplied.
     pub(super) own_address: bool,
     pub(super) election: bool,
     pub(super) update_state: bool,
-    /// Something changed that everybody is to hear before the next ping.
+    /// A change must be broadcast in a PONG at once.
     pub(super) tell_everybody: bool,
     pub(super) save: bool,
 }
 
 impl Todo {
-    /// Whether there is nothing to do.
+    /// Whether no work is pending.
     pub(super) fn is_empty(&self) -> bool {
         *self == Todo { verified: true, ..Todo::default() }
     }
 
-    /// What changed may turn the state of the cluster, and stands in nodes.conf.
+    /// Requests a state update and a save of nodes.conf.
     pub(super) fn update_state_and_save(&mut self) {
         (self.update_state, self.save) = (true, true);
     }
 }
 
 impl Member {
-    /// What is left to be done, as a value to compare.
+    /// A copy of the pending work flags, for detecting changes.
     pub fn todo(&self) -> Todo {
         self.todo
     }
 
-    /// What the cluster asks for.
+    /// Performs the deferred work (`clusterBeforeSleep`).
     pub fn before_sleep(&mut self, server: &mut Server) {
         if std::mem::take(&mut self.todo.own_address) {
             self.update_own_address(server);
@@ -70,8 +69,8 @@ impl Member {
         if std::mem::take(&mut self.todo.tell_everybody) {
             self.broadcast_pong(server);
         }
-        // An election that need not wait is wished for again; the next turn of the loop follows at
-        // once if something has to be written.
+        // An election without a delay has flagged itself again. The next loop iteration follows at
+        // once if there is data to write.
         if self.todo.election && server.out().speaks_on_bus() {
             server.out().push(Effect::Again);
         }

@@ -1,21 +1,21 @@
-//! Whole slots that move at once.
+//! Atomic slot migration (CLUSTER MIGRATESLOTS).
 //!
-//! The problem: while keys move one by one, clients get ASK and TRYAGAIN, and have to be able to
-//! follow. The idea: the source goes on serving until the target has everything; then it holds
-//! writes back for a moment, and the target takes the slots with a greater config epoch.
+//! The problem: while keys move one by one, clients get ASK and TRYAGAIN, and must handle them. The
+//! idea: the source keeps serving until the target has all the data; then it briefly pauses writes,
+//! and the target claims the slots with a greater config epoch.
 //!
 //! The rule (Valkey 9, `cluster_migrateslots.c`):
-//! 1. The source connects to the target as a client, and says which slots shall go. The target
-//!    refuses if it is a replica.
-//! 2. All writes wait at the source, for ten seconds at most, while the target gets the rest.
-//! 3. The target keeps what arrives out of sight. Once the source lets the slots go, the target
-//!    takes a new epoch and tells everybody.
-//! 4. When the source hears of it, its keys of these slots go away, and clients that waited are
-//!    sent to the target. If it hears nothing, it goes on serving: then writes may be lost.
+//! 1. The source connects to the target as a client and announces the slots. The target refuses if
+//!    it is a replica.
+//! 2. The source pauses all writes, for ten seconds at most, while the target receives the rest.
+//! 3. The target keeps the received keys invisible. Once the source grants the failover, the target
+//!    takes a new epoch and broadcasts it.
+//! 4. When the source sees the new owner, it deletes its keys of these slots and redirects the
+//!    paused clients to the target. If it never does, it resumes serving, and writes may be lost.
 //!
-//! How we differ: copying takes no time here, so the source holds writes back before it copies, and
-//! needs no stream of what was written meanwhile. Replicas of the target get the keys only when it
-//! has taken the slots, and do not list what is under way.
+//! How we differ: copying takes no time here, so the source pauses writes before it copies, and
+//! needs no stream of concurrent writes. Replicas of the target get the keys only when it has taken
+//! the slots, and do not list migrations in progress.
 
 mod commands;
 mod job;
@@ -36,7 +36,7 @@ use job::{Job, Part, State};
 const FIRST_WORDS: [Bytes; 2] = [Bytes::from_static(b"CLUSTER"), Bytes::from_static(b"SYNCSLOTS")];
 
 impl Member {
-    /// Rule 1, at the source.
+    /// Starts an export job by connecting to the target (rule 1).
     fn begin_export(&mut self, mut job: Job, to: PeerIdx, server: &mut Server) {
         let (first, count, target) = (job.ranges[0].0, job.slots().count() as u16, job.target);
         let scope = server.out().begin(Fact::SlotsLeaving { count, first, to: target });
@@ -45,7 +45,7 @@ impl Member {
         self.jobs.add(job);
     }
 
-    /// The target of slots that this node gives away has said something.
+    /// Advances an export job after a reply or connection event from its target.
     pub(super) fn hear_taker(&mut self, conn: ConnId, heard: Heard, server: &mut Server) {
         let Some(job) = self.jobs.export_on(conn) else { return };
         let now_s = server.now().seconds();
@@ -62,7 +62,7 @@ impl Member {
                 job.fail(format!("Failed to AUTH to target node: -{error}"), now_s);
             }
             (Heard::Said(Reply::Error(error)), State::Asks) => {
-                // The real server takes the end of the line along.
+                // Valkey includes the trailing CRLF in the message.
                 let why = format!("Received error during handshake to target: -{error}\r\n");
                 job.fail(why, now_s);
             }
@@ -82,7 +82,7 @@ impl Member {
         }
     }
 
-    /// Rule 2: everything, and with it the slots.
+    /// Pauses writes, sends all keys of the slots, and grants the failover to the target (rule 2).
     fn hand_over(&mut self, conn: ConnId, server: &mut Server) {
         let Some(job) = self.jobs.export_on(conn) else { return };
         let profile = server.profile();
@@ -101,7 +101,8 @@ impl Member {
         job.enter(State::Granted, server.now().seconds());
     }
 
-    /// Rule 3: this node takes what was given to it.
+    /// Applies the buffered commands on the target and claims the slots with a new config epoch
+    /// (rule 3).
     fn take_slots(&mut self, conn: ConnId, server: &mut Server) {
         let Some(job) = self.jobs.import_on(conn) else { return };
         let Part::Import { calls, .. } = &mut job.part else { return };
@@ -122,7 +123,8 @@ impl Member {
         server.out().end(scope);
     }
 
-    /// Rule 4, before the node sleeps.
+    /// Ends the migrations that have succeeded, timed out or lost their source (rule 4). Called
+    /// from `before_sleep`.
     pub(super) fn see_to_jobs(&mut self, server: &mut Server) {
         let (now_ms, now_s) = (server.now_ms(), server.now().seconds());
         for job in self.jobs.under_way() {

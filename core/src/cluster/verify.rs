@@ -1,12 +1,12 @@
-//! Keys that are where they do not belong: what a node does about them when it has loaded them.
+//! The startup check of the loaded keys against the slot configuration.
 //!
-//! The rule (Redis 7.0, `cluster.c: verifyClusterConfigWithData`): a master that has loaded its
-//! data looks at each slot of which it holds keys. If it owns the slot or is importing it, all is
-//! well. If nobody owns it, the node takes it. If somebody else does, the node marks the slot as
-//! importing from there, so that the keys can at least be seen by who says ASKING; what becomes of
-//! them is for a person to say. A replica does not look: its master knows.
+//! The rule (Redis 7.0, `cluster.c: verifyClusterConfigWithData`): after loading its data, a master
+//! checks each slot in which it has keys. If it owns or is importing the slot, nothing happens. If
+//! the slot is unassigned, the node claims it. If another node owns it, the slot is marked as
+//! importing from that node, so that the keys are at least reachable with ASKING; the rest is up to
+//! the operator. A replica skips the check.
 //!
-//! How we differ: a process of Redis does it before it listens; ours before its first input.
+//! How we differ: Redis does this before it listens; we do it before the first input.
 
 use super::Member;
 use super::peers::MYSELF;

@@ -1,6 +1,6 @@
-//! What others may see of a node, without touching it: for views, invariants and conditions.
+//! Read-only access to a node's cluster state, for views, invariants and conditions.
 //!
-//! Nothing here is a protocol rule, and no node ever reads another one through this file.
+//! This file has no protocol rules, and no node uses it to read another node's state.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,45 +9,65 @@ use super::{Member, Open};
 use crate::port::bus::Health;
 use crate::words::{Addr, NodeId, Slot, SlotSet};
 
-/// How one node judges another.
+/// The failure status of a node in another node's view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Opinion {
+    /// The node is not suspected of failure.
     Ok,
+    /// The node is flagged PFAIL: unreachable from the observer.
     Pfail,
+    /// The node is flagged FAIL: a majority of the masters found it unreachable.
     Fail,
+    /// The handshake with the node has not completed.
     Handshake,
-    /// What a Sentinel has in the place of PFAIL and FAIL.
+    /// Subjectively down: the observing Sentinel gets no valid replies from the node.
     Sdown,
+    /// Objectively down: a quorum of Sentinels agrees that the master is down.
     Odown,
 }
 
-/// What a node believes of one node, itself included.
+/// One node's view of a known node, which may be itself.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Belief<'a> {
+    /// The known node's id.
     pub id: NodeId,
+    /// The known node's address.
     pub addr: Addr,
+    /// The known node's failure status.
     pub opinion: Opinion,
+    /// The known node's role.
     pub role: Role,
+    /// The known node's config epoch.
     pub config_epoch: u64,
+    /// The slots that the known node owns.
     pub slots: &'a SlotSet,
+    /// The replication offset that the known node last reported.
     pub offset: u64,
-    /// When anything last came from it, in ms of the node's own clock; 0 if nothing ever did.
+    /// When data was last received from the known node, in ms of the observer's clock; 0 if never.
     pub heard_ms: u64,
     /// When the pending ping was sent, in ms; 0 if none is pending.
     pub ping_sent_ms: u64,
+    /// Whether the observer has an outbound link to the known node.
     pub linked: Linked,
 }
 
+/// The role of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Role {
+    /// A master.
     Master,
+    /// A replica of the master `of`; `None` if its master is unknown.
     Replica { of: Option<NodeId> },
+    /// A Sentinel.
     Sentinel,
 }
 
+/// Whether a node has an outbound link to a peer (the link state in CLUSTER NODES).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Linked {
+    /// The link is open or being opened, or the peer is the node itself.
     Yes,
+    /// There is no link.
     No,
 }
 
@@ -73,12 +93,12 @@ impl Member {
         self.epochs.current
     }
 
-    /// The current epoch as it stands in nodes.conf.
+    /// The current epoch as saved in nodes.conf.
     pub fn saved_epoch(&self) -> u64 {
         self.saved.epochs.current
     }
 
-    /// The config epoch of this node's own slots, or its master's.
+    /// This node's config epoch, or its master's if it is a replica.
     pub fn config_epoch(&self) -> u64 {
         let shard = self.peers.shard_master(MYSELF).unwrap_or(MYSELF);
         self.peers.cold(shard).config_epoch
@@ -89,23 +109,23 @@ impl Member {
         self.peers.cold(MYSELF).slots()
     }
 
-    /// Who, as this node believes, owns a slot.
+    /// The owner of a slot in this node's view.
     pub fn owner_of(&self, slot: Slot) -> Option<NodeId> {
         self.slots.owner(slot).map(|owner| self.peers[owner].id)
     }
 
-    /// The slots that this node has open, and the node at the other side of each.
+    /// This node's migrating and importing slots, each with its target or source node.
     pub fn open_slots(&self) -> impl Iterator<Item = (Slot, Open<NodeId>)> + '_ {
         self.open.iter().map(|(slot, open)| (slot, open.map(|peer| self.peers[peer].id)))
     }
 
-    /// What this node believes of every node that it knows, itself first, which is so far in its
-    /// stream.
+    /// This node's view of every known node, itself first. `offset` is its own replication offset.
     pub fn beliefs(&self, offset: u64) -> impl Iterator<Item = Belief<'_>> {
         self.peers.indices().iter().map(move |&index| self.belief(index, offset))
     }
 
-    /// What this node believes of another one; `None` if it does not know it.
+    /// This node's view of the node `id`; `None` if it is unknown. `offset` is its own replication
+    /// offset.
     pub fn belief_about(&self, id: NodeId, offset: u64) -> Option<Belief<'_>> {
         self.peers.find(id).map(|index| self.belief(index, offset))
     }

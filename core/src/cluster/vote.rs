@@ -1,17 +1,17 @@
-//! Votes: what a master asks itself before it votes.
+//! Voting: how a master decides on a failover vote request.
 //!
 //! The rule (Redis 7.0, `cluster.c: clusterSendFailoverAuthIfNeeded`), in the order in which it is
 //! checked:
 //! 1. I am a master with slots.
 //! 2. The request's epoch is not older than mine (which the request itself has just raised).
 //! 3. I did not vote in this epoch.
-//! 4. The candidate is a replica, and I hold its master FAIL, or its user wants it to take over
+//! 4. The candidate is a replica, and I have flagged its master FAIL, or it is a manual failover
 //!    (FORCEACK).
 //! 5. I did not vote about that master for two node timeouts.
 //! 6. None of the slots that it claims has an owner with a greater config epoch than it states;
 //!    one that its owner does not claim any more counts as having none.
 //!
-//! A vote is saved before it is sent. A refusal is never sent: the candidate hears silence.
+//! A vote is saved before it is sent. A denial is never sent: the candidate gets no reply.
 
 use super::Member;
 use super::peers::{MYSELF, PeerIdx};
@@ -21,7 +21,8 @@ use crate::server::BrokenRule;
 use crate::server::Server;
 
 impl Member {
-    /// A candidate asks for a vote.
+    /// Handles FAILOVER_AUTH_REQUEST, and votes if all conditions hold
+    /// (`clusterSendFailoverAuthIfNeeded`).
     pub(super) fn on_auth_request(
         &mut self,
         sender: PeerIdx,
@@ -52,7 +53,7 @@ impl Member {
         server.out().end(scope);
     }
 
-    /// The six conditions; the verdict names the master to be succeeded, or the reason to refuse.
+    /// Checks conditions 1 to 6. Returns the master to be replaced, or the reason to deny the vote.
     fn judge_candidate(
         &self,
         sender: PeerIdx,
@@ -89,14 +90,16 @@ impl Member {
         }
     }
 
-    /// A candidate whose slots are out of date never wins: it is told of the new owner of one.
+    /// Sends an UPDATE to a candidate with stale slots, which could never win, in versions that do
+    /// so.
     fn correct_candidate(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
         if server.profile().refusals_correct {
             self.correct_sender(sender, header, server);
         }
     }
 
-    /// Condition 4.
+    /// Returns the candidate's master if it is flagged FAIL or the request has FORCEACK (condition
+    /// 4).
     fn judge_master_of(&self, sender: PeerIdx, header: &Header) -> Result<PeerIdx, VoteRefused> {
         if self.peers[sender].is_master() {
             return Err(VoteRefused::IsMaster);

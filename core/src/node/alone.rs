@@ -1,7 +1,7 @@
-//! A server that belongs to no cluster: it serves every key itself, and tells nobody of anything.
+//! Standalone mode: a server outside any cluster, which serves all keys itself.
 //!
-//! The rule (Redis 7.0, `cluster.c: clusterCommand`): with `cluster-enabled no` the commands about
-//! clusters are still there, and are refused when they run; a server does so by itself.
+//! The rule (Redis 7.0, `cluster.c: clusterCommand`): with `cluster-enabled no` the cluster
+//! commands still exist, but return an error when run.
 
 use bytes::Bytes;
 
@@ -10,7 +10,7 @@ use crate::data::{Reply, Spec};
 use crate::server::{Additions, Mode, NO_CLUSTER, Server};
 use crate::words::ConnId;
 
-/// What stands in the place of a [`Member`](crate::cluster::Member).
+/// The `Mode` of a standalone server, used in place of `Member`.
 pub struct Alone(Additions);
 
 impl Alone {

@@ -1,4 +1,4 @@
-//! A node whose heartbeats somebody else exchanges for a while (`world::lull`).
+//! The node's interface for fast-forward, during which the world exchanges its heartbeats.
 
 use std::sync::Arc;
 
@@ -10,28 +10,30 @@ use crate::words::{Dice, Time};
 const CALM: &str = "only a node of a cluster is calm";
 
 impl Node {
-    /// Whether nothing is under way or doubted here, and nobody waits.
+    /// Whether this is a cluster node with no suspected failure and nothing in progress or pending,
+    /// so that it can be fast-forwarded.
     pub fn is_calm(&self) -> bool {
         let is_calm = |member: &Member| member.is_calm(&self.server);
         self.server.is_calm() && self.member.as_ref().is_some_and(is_calm)
     }
 
-    /// Both halves of a node that is calm.
+    /// The cluster state and the server, mutably. Panics outside cluster mode.
     pub(crate) fn halves(&mut self) -> (&mut Member, &mut Server) {
         (self.member.as_mut().expect(CALM), &mut self.server)
     }
 
-    /// What a node that is calm knows of its cluster.
+    /// The cluster state. Panics outside cluster mode.
     pub(crate) fn member(&self) -> &Member {
         self.member.as_ref().expect(CALM)
     }
 
-    /// The rows of all known nodes, itself first.
+    /// The peer table indices of all known nodes, this node first. Panics outside cluster mode.
     pub fn known(&self) -> &[PeerIdx] {
         self.member().known()
     }
 
-    /// What a tick does but for the peers, who are calm.
+    /// Runs `serverCron` without `clusterCron` during fast-forward, and returns the heartbeat work
+    /// for the caller to perform.
     pub fn keep_house(&mut self, now: Time, out: &mut Effects) -> Round {
         self.act(now, out, |node| {
             node.server.tick();
@@ -41,24 +43,25 @@ impl Node {
         member.round(server)
     }
 
-    /// What this node says of itself.
+    /// The current header of this node's bus messages. Panics outside cluster mode.
     pub fn shown_header(&mut self) -> Arc<Header> {
         let (member, server) = self.halves();
         member.shared_header(server)
     }
 
-    /// A heartbeat in full, as the node would send it at this time.
+    /// Builds the complete PING, PONG or MEET that the node would send now.
     pub fn write_heartbeat(&mut self, kind: Kind) -> Shared {
         let (member, server) = self.halves();
         member.heartbeat(kind, server)
     }
 
-    /// Its dice, for whoever draws for it meanwhile.
+    /// The node's RNG, for sampling on its behalf during fast-forward.
     pub fn dice_mut(&mut self) -> &mut Dice {
         self.server.dice()
     }
 
-    /// Others have received and sent for this node, up to this time.
+    /// Ends a fast-forward: advances the clock to `now` and counts the heartbeats exchanged
+    /// meanwhile.
     pub fn resume(&mut self, now: Time, exchanged: &Exchanged) {
         self.server.set_now(self.server.now().max(now));
         self.halves().0.count(exchanged);

@@ -1,9 +1,9 @@
-//! One node: a pure state machine that knows only what messages told it.
+//! One simulated Redis process, as a pure state machine.
 //!
-//! [`Node::handle`] takes the time and an input and gives effects; there is no clock, no socket and
-//! no other node in here. A node is a redis-server ([`Server`]) and what it knows of its cluster
-//! ([`Member`]), or a server alone, if `cluster-enabled` says no; such a server may be a
-//! [`Sentinel`]. Here is only said which input goes to whom, and in which order both act.
+//! [`Node::handle`] takes the time and an input and produces effects; it has no access to a clock,
+//! a socket or another node. A node is a redis-server ([`Server`]) with its cluster state
+//! ([`Member`]), or a standalone server if `cluster-enabled` is off; such a server may be a
+//! [`Sentinel`]. This module only routes inputs to these parts and orders their work.
 
 mod alone;
 mod calm;
@@ -43,49 +43,55 @@ pub use crate::server::{
     UnknownVersion, Version, process_id,
 };
 
-/// What a node is made from.
+/// The parameters for starting a node.
 #[derive(Clone, Debug)]
 pub struct Setup {
+    /// The address that the node listens on.
     pub addr: Addr,
+    /// The world's seed, from which the node's RNG is derived.
     pub seed: u64,
-    /// How often the node was started before.
+    /// The number of earlier starts of this node.
     pub incarnation: u32,
+    /// The server configuration (redis.conf).
     pub config: Config,
+    /// The behavior of the simulated Redis or Valkey version.
     pub profile: Profile,
-    /// The node's own clock at its start.
+    /// The node's own clock at startup.
     pub now: Time,
-    /// Its nodes.conf, if there is one.
+    /// The node's nodes.conf, if it has one.
     pub durable: Option<Arc<Durable>>,
-    /// What it finds on its disk.
+    /// The dataset on the node's disk.
     pub found: Found,
 }
 
-/// One server, and its part in a cluster.
+/// A simulated Redis process: a cluster node, a standalone server or a Sentinel.
 #[derive(Clone, Debug)]
 pub struct Node {
     server: Server,
-    /// Nothing if it stands alone.
+    /// The cluster state; `None` outside cluster mode.
     member: Option<Member>,
     sentinel: Option<Box<Sentinel>>,
     identity: Identity,
 }
 
-/// Whether an input has left more to be done before the process sleeps.
+/// Whether an input added work for `beforeSleep`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Left {
+    /// The input added deferred work.
     Work,
+    /// The input added no deferred work.
     Nothing,
 }
 
-/// A random draw that a step may force.
+/// A random choice whose outcome a step can force.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Draw {
-    /// The delay before the next election, without the part for its rank.
+    /// The delay before the next election, excluding the rank delay.
     ElectionDelay,
 }
 
 impl Node {
-    /// Starts a node: as it was saved, or as a new one with an id of its own.
+    /// Starts a node from its saved files, or as a new node with a random id.
     pub fn new(setup: Setup) -> Node {
         let Setup { addr, seed, incarnation, config, profile, now, durable, found } = setup;
         let mut dice = Dice::new(seed, &addr.port.to_string(), incarnation);
@@ -104,19 +110,21 @@ impl Node {
         Node { server, member, sentinel, identity }
     }
 
-    /// A Sentinel that starts again reads the file that its last process wrote.
+    /// Restores a restarted Sentinel's persistent state from its previous process `last`. Does
+    /// nothing for other nodes.
     pub fn inherit(&mut self, last: &Node) {
         if let Some(sentinel) = last.sentinel.as_deref() {
             self.sentinel = Some(Box::new(sentinel.restarted(self.server.now_ms())));
         }
     }
 
-    /// How long it is until its next tick, if this is not always the same.
+    /// Samples the time until a Sentinel's next timer run; `None` for other nodes, whose period is
+    /// fixed.
     pub fn draw_period(&self, dice: &mut Dice) -> Option<Span> {
         self.sentinel.as_deref().map(|_| sentinel::draw_period(dice))
     }
 
-    /// Takes one input in; what the node does because of it is added to `out`.
+    /// Handles one input, runs `beforeSleep`, and appends the resulting effects to `out`.
     pub fn handle(&mut self, now: Time, input: Input, out: &mut Effects) {
         self.act(now, out, |node| {
             node.read(input);
@@ -124,8 +132,8 @@ impl Node {
         });
     }
 
-    /// Takes in one of the inputs that wait for a process when it goes on. What only has to be done
-    /// before it sleeps is left for [`Node::sleep`]; whether this input brought more of that.
+    /// Handles one of the inputs that queued up for the process, and defers the `beforeSleep` work
+    /// to [`Node::sleep`]. Returns whether this input added such work.
     pub fn read_one(&mut self, now: Time, input: Input, out: &mut Effects) -> Left {
         let todo = |node: &Node| node.member.as_ref().map(Member::todo);
         let before = todo(self);
@@ -136,12 +144,12 @@ impl Node {
         if todo(self) == before { Left::Nothing } else { Left::Work }
     }
 
-    /// Does what was left to be done before the process sleeps.
+    /// Runs the deferred `beforeSleep` work, appending its effects to `out`.
     pub fn sleep(&mut self, now: Time, out: &mut Effects) {
         self.act(now, out, Node::before_sleep);
     }
 
-    /// Does something at this time; its effects are added to `out`.
+    /// Sets the clock to `now` and runs the closure, collecting its effects in `out`.
     fn act(&mut self, now: Time, out: &mut Effects, deed: impl FnOnce(&mut Node)) {
         self.server.set_now(now);
         self.server.exchange(out);
@@ -190,7 +198,7 @@ impl Node {
         }
     }
 
-    /// The first words of a process.
+    /// Emits the startup log messages.
     fn announce(&mut self) {
         let identity = self.identity;
         self.server.out().note(Fact::Logged(match &self.member {
@@ -226,7 +234,7 @@ impl Node {
         }
     }
 
-    /// Makes the next draw of this kind come out as `value`.
+    /// Forces the next random choice of this kind to be `value`.
     pub fn force(&mut self, draw: Draw, value: Span) {
         match (draw, &mut self.member) {
             (Draw::ElectionDelay, Some(member)) => member.force_election_delay(value.millis()),
@@ -234,7 +242,7 @@ impl Node {
         }
     }
 
-    /// Writes a setting; the error says what would have been right.
+    /// Sets a configuration parameter. The error describes the valid input.
     pub fn configure(&mut self, name: &str, value: &str) -> Result<(), String> {
         self.server.configure(name, value)?;
         if let Some(member) = &mut self.member {
@@ -244,12 +252,13 @@ impl Node {
     }
 }
 
-/// Every command that a node answers, subcommands included, and no command that only has them.
+/// The specs of all Redis 7.0 commands and subcommands that a node supports, without container
+/// commands.
 pub fn specs() -> impl Iterator<Item = &'static crate::data::Spec> {
     crate::server::specs().chain(crate::cluster::specs())
 }
 
-/// The same with what only newer versions and Sentinels have.
+/// Like `specs`, plus the commands of newer versions and of Sentinel.
 pub fn specs_ever() -> impl Iterator<Item = &'static crate::data::Spec> {
     specs().chain(newer_specs().iter().copied())
 }
@@ -267,7 +276,7 @@ fn newer_specs() -> &'static [&'static crate::data::Spec] {
     &ALL
 }
 
-/// What there is to say of the command that a call names, in any case.
+/// Looks up the spec of the command or subcommand in `args`, ignoring case, across all versions.
 pub fn spec_of(args: &[bytes::Bytes]) -> Option<&'static crate::data::Spec> {
     let is_said = |(word, at): (&str, usize)| {
         args.get(at).is_some_and(|arg| arg.eq_ignore_ascii_case(word.as_bytes()))

@@ -1,4 +1,5 @@
-//! What a Sentinel believes, in the terms in which views and conditions read every node.
+//! Converts a Sentinel's view of its instances to the form that views and conditions use for all
+//! nodes.
 
 use super::{Belief, Linked, Opinion, Role};
 use crate::sentinel::{Down, Kind, Sentinel, Sighting};
@@ -6,13 +7,13 @@ use crate::words::{Addr, NodeId, SlotSet};
 
 static NO_SLOTS: SlotSet = SlotSet::EMPTY;
 
-/// The beliefs of the Sentinel at this address, that about itself first.
+/// The Sentinel's view of every instance, preceded by an entry for itself at `addr`.
 pub(super) fn beliefs(sentinel: &Sentinel, addr: Addr) -> Vec<Belief<'static>> {
     let others = sentinel.sightings().into_iter().map(belief);
     [plain(addr, Role::Sentinel)].into_iter().chain(others).collect()
 }
 
-/// A node in this role, of which nothing else is known.
+/// A healthy, connected node with this address and role, and all other fields zero.
 fn plain(addr: Addr, role: Role) -> Belief<'static> {
     Belief {
         id: NodeId::at(addr),

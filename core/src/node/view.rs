@@ -1,6 +1,6 @@
-//! What others may see of a node, without touching it: for views, invariants and conditions.
+//! Read-only access to a node's state, for views, invariants and conditions.
 //!
-//! Nothing here is a protocol rule, and no node ever reads another one through this file.
+//! This file has no protocol rules, and no node uses it to read another node's state.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use crate::server::Replication;
 use crate::words::{ConnId, NodeId, Slot, SlotSet};
 
 impl Node {
-    /// Its id in the cluster, or as a Sentinel; a server alone has only the name of its run.
+    /// The node's cluster id or Sentinel id; for a standalone server, its run id.
     pub fn id(&self) -> NodeId {
         if let Some(sentinel) = self.sentinel.as_deref() {
             return sentinel.id();
@@ -19,17 +19,19 @@ impl Node {
         self.member.as_ref().map_or_else(|| self.server.run_id(), Member::id)
     }
 
-    /// The id that stands for it in the beliefs of others, and in [`Node::master`].
+    /// The id by which other nodes' views and [`Node::master`] refer to this node. Outside cluster
+    /// mode it is derived from the address.
     pub fn known_as(&self) -> NodeId {
         if self.is_alone() { NodeId::at(self.server.listens_at()) } else { self.id() }
     }
 
+    /// Whether the node runs in Sentinel mode.
     #[inline(always)]
     pub fn is_sentinel(&self) -> bool {
         self.sentinel.is_some()
     }
 
-    /// What it takes itself for.
+    /// The node's role in its own view.
     pub fn role(&self) -> Role {
         match self.is_master() {
             true => Role::Master,
@@ -38,6 +40,7 @@ impl Node {
         }
     }
 
+    /// Whether the node is a master in its own view.
     pub fn is_master(&self) -> bool {
         match &self.member {
             Some(member) => member.is_master(),
@@ -53,20 +56,22 @@ impl Node {
         }
     }
 
+    /// The cluster state in this node's view; always ok outside cluster mode.
     pub fn health(&self) -> Health {
         self.member.as_ref().map_or(Health::Ok, Member::health)
     }
 
+    /// The node's `currentEpoch`; 0 outside cluster mode.
     pub fn current_epoch(&self) -> u64 {
         self.member.as_ref().map_or(0, Member::current_epoch)
     }
 
-    /// The current epoch as it stands in nodes.conf.
+    /// The current epoch as saved in nodes.conf.
     pub fn saved_epoch(&self) -> u64 {
         self.member.as_ref().map_or(0, Member::saved_epoch)
     }
 
-    /// The config epoch of this node's own slots, or its master's.
+    /// This node's config epoch, or its master's if it is a replica.
     pub fn config_epoch(&self) -> u64 {
         self.member.as_ref().map_or(0, Member::config_epoch)
     }
@@ -77,30 +82,30 @@ impl Node {
         self.member.as_ref().map_or(&NONE, Member::own_slots)
     }
 
-    /// Who, as this node believes, owns a slot.
+    /// The owner of a slot in this node's view.
     pub fn owner_of(&self, slot: Slot) -> Option<NodeId> {
         self.member.as_ref()?.owner_of(slot)
     }
 
-    /// The slots that this node has open, and the node at the other side of each.
+    /// This node's migrating and importing slots, each with its target or source node.
     pub fn open_slots(&self) -> impl Iterator<Item = (Slot, Open<NodeId>)> + '_ {
         self.member.iter().flat_map(Member::open_slots)
     }
 
-    /// What this node believes of every node that it knows, itself first.
+    /// This node's view of every known node, itself first. Empty for a standalone server.
     pub fn beliefs(&self) -> impl Iterator<Item = Belief<'_>> {
         let offset = self.replication().offset();
         self.member.iter().flat_map(move |member| member.beliefs(offset)).chain(self.sighted())
     }
 
-    /// What it believes as a Sentinel.
+    /// A Sentinel's view of itself and its instances; empty for other nodes.
     #[inline(always)]
     fn sighted(&self) -> Vec<Belief<'_>> {
         let Some(sentinel) = self.sentinel.as_deref() else { return Vec::new() };
         sighted::beliefs(sentinel, self.server.listens_at())
     }
 
-    /// What this node believes of another one; `None` if it does not know it.
+    /// This node's view of the node `id`; `None` if it is unknown.
     pub fn belief_about(&self, id: NodeId) -> Option<Belief<'_>> {
         if self.is_sentinel() {
             return self.sighted().into_iter().find(|belief| belief.id == id);
@@ -108,54 +113,59 @@ impl Node {
         self.member.as_ref()?.belief_about(id, self.replication().offset())
     }
 
-    /// Whether it belongs to no cluster, and never will.
+    /// Whether cluster mode is disabled, as on a standalone server or a Sentinel.
     pub fn is_alone(&self) -> bool {
         self.member.is_none()
     }
 
-    /// nodes.conf as it was last written: what a restart will read. A server alone has none.
+    /// The last saved nodes.conf, which a restart will load. Empty outside cluster mode.
     pub fn durable(&self) -> Arc<Durable> {
         self.member.as_ref().map_or_else(Arc::default, Member::durable)
     }
 
-    /// What a start after this end finds.
+    /// The dataset that a restart would load if the process ended now in the way `end`.
     pub fn on_disk(&self, end: End) -> Found {
         self.server.on_disk(end)
     }
 
-    /// The settings with which the next start begins: those of this start, or what CONFIG REWRITE
-    /// wrote.
+    /// The node's current configuration.
     pub fn config(&self) -> &Config {
         self.server.config()
     }
 
+    /// The configuration that the next start loads: that of this start, or what CONFIG REWRITE
+    /// wrote.
     pub fn config_file(&self) -> &Config {
         self.server.config_file()
     }
 
+    /// The node's replication state.
     pub fn replication(&self) -> &Replication {
         self.server.replication()
     }
 
+    /// The node's keyspace.
     pub fn keyspace(&self) -> &Keyspace {
         self.server.keyspace()
     }
 
+    /// A snapshot of the metrics that INFO, PUBSUB and ACL USERS would report.
     pub fn gauges(&self) -> Gauges {
         Gauges::of(&self.server)
     }
 
-    /// How many writes its replication stream has after `offset`, if the backlog can tell.
+    /// The number of writes in the replication stream after `offset`; `None` if the backlog does
+    /// not cover it.
     pub fn writes_after(&self, offset: u64) -> Option<u64> {
         Gauges::writes_after(&self.server, offset)
     }
 
-    /// How many commands its process has run, or its counters have counted since they were reset.
+    /// The number of commands processed since startup or the last reset of the statistics.
     pub fn commands_processed(&self) -> u64 {
         self.server.commands_processed()
     }
 
-    /// How much a client has sent that is no whole call yet, in bytes.
+    /// The number of bytes in a client's query buffer that do not yet form a complete command.
     pub fn unused_input(&self, conn: ConnId) -> usize {
         self.server.unused_input(conn)
     }

@@ -1,9 +1,9 @@
-//! What travels on the cluster bus.
+//! Cluster bus messages.
 //!
 //! The rule (Redis 7.0, `cluster.h: clusterMsg`, `cluster.c: clusterBuildMessageHdr`): every
-//! message opens with the same header, in which the sender states its epochs, slots, role and
-//! address; pings, pongs and meets then carry a gossip section about a few other nodes. Messages
-//! travel here as typed values over the simulated TCP connections; their size costs no time.
+//! message starts with the same header, which holds the sender's epochs, slots, role and address;
+//! PING, PONG and MEET then carry a gossip section about a few other nodes. Here messages travel as
+//! typed values over the simulated TCP connections; their size adds no latency.
 
 use std::sync::Arc;
 
@@ -13,118 +13,161 @@ use serde::{Deserialize, Serialize};
 use super::flags::Flags;
 use crate::words::{Addr, Digest, NodeId, SlotSet};
 
-/// One message on the bus.
+/// A cluster bus message (`clusterMsg`).
 #[derive(Clone, Debug, PartialEq)]
 pub struct Message {
-    /// Shared between all messages that say the same of their sender.
+    /// The header, shared by all messages sent while the sender's state is unchanged.
     pub header: Arc<Header>,
+    /// The message type and its payload.
     pub body: Body,
-    /// The extension of pings, pongs and meets: the name by which clients reach the sender.
+    /// The sender's announced hostname: an extension of PING, PONG and MEET.
     pub hostname: Option<Arc<str>>,
 }
 
-/// What a sender says of itself in every message.
+/// The header of a bus message: the sender's own state.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Header {
+    /// The sender's node id.
     pub sender: NodeId,
+    /// The sender's address. The IP is unspecified unless `cluster-announce-ip` is set.
     pub addr: Addr,
+    /// The sender's `currentEpoch`.
     pub current_epoch: u64,
-    /// Its own, or its master's if it is a replica.
+    /// The sender's `configEpoch`, or its master's if it is a replica.
     pub config_epoch: u64,
-    /// Bytes of the replication stream that it sent (master) or processed (replica).
+    /// The sender's replication offset: bytes sent (master) or processed (replica).
     pub offset: u64,
-    /// Its own slots, or its master's if it is a replica.
+    /// The sender's slots, or its master's if it is a replica.
     pub slots: SlotSet,
+    /// The sender's master; `None` if the sender is a master.
     pub master: Option<NodeId>,
-    /// The id of its shard, if shards have ids.
+    /// The sender's shard id, in versions that have shard ids.
     pub shard: Option<NodeId>,
-    /// Whom it was told to forget, and the last second of that, if it spreads such news.
+    /// The sender's blacklist (CLUSTER FORGET), with the last second of each ban. Empty in versions
+    /// that do not propagate it.
     pub forgotten: Vec<(NodeId, u64)>,
+    /// The sender's node flags.
     pub flags: Flags,
+    /// The cluster state in the sender's view.
     pub state: Health,
+    /// The manual failover flags (`mflags`).
     pub manual: Manual,
-    /// A word that stands for all of the above but the address in a digest; see
-    /// [`Header::sealed`].
+    /// A hash of all other fields except the address, for the run digest; see [`Header::sealed`].
     pub seal: u64,
 }
 
-/// Whether a node serves its slots or answers CLUSTERDOWN.
+/// The cluster state in one node's view (`cluster_state` in CLUSTER INFO).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Health {
+    /// The node serves its slots.
     Ok,
+    /// The node replies with CLUSTERDOWN.
     Fail,
 }
 
-/// What a header says of a manual failover under way (`mflags`).
+/// The manual failover flags of a message header (`mflags`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Manual {
+    /// No flag is set.
     #[default]
     None,
-    /// The sender is a master in a manual failover: it holds writes back for its replica, so that
-    /// its offset stands, or it is that replica, which tells everybody that it has succeeded.
+    /// PAUSED: the sender is a master in a manual failover. Either it has paused writes, so that
+    /// its offset is fixed, or it is the promoted replica announcing its success.
     Paused,
-    /// The sender is a replica whose user wants it to take over: vote although its master is up.
+    /// FORCEACK: the sender is a replica in a manual failover; masters may vote for it although its
+    /// master is up.
     ForceAck,
 }
 
-/// What follows the header.
+/// The type and payload of a bus message.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Body {
+    /// PING, with a gossip section.
     Ping(Vec<Gossip>),
+    /// PONG, with a gossip section: the reply to PING or MEET, or a broadcast of a configuration
+    /// change.
     Pong(Vec<Gossip>),
+    /// MEET: a PING that makes the receiver add an unknown sender to its node table.
     Meet(Vec<Gossip>),
+    /// FAIL: the given node has been marked as failed.
     Fail(NodeId),
+    /// FAILOVER_AUTH_REQUEST: a replica requests a vote.
     AuthRequest,
+    /// FAILOVER_AUTH_ACK: a master grants its vote.
     AuthAck,
+    /// UPDATE: corrects the receiver's stale slot configuration.
     Update(Update),
+    /// MFSTART: a replica requests that its master pause writes for a manual failover.
     MfStart,
+    /// PUBLISH: a Pub/Sub message, broadcast to the whole cluster.
     Publish(Publication),
+    /// PUBLISHSHARD: a sharded Pub/Sub message, sent within one shard.
     PublishShard(Publication),
 }
 
-/// What the sender believes of a third node.
+/// A gossip entry: the sender's view of another node (`clusterMsgDataGossip`).
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Gossip {
+    /// The id of the node that the entry describes.
     pub id: NodeId,
-    /// Whole seconds of the sender's clock; 0 when no ping is pending.
+    /// When the pending ping to the node was sent, in seconds of the sender's clock; 0 if none is
+    /// pending.
     pub ping_sent_s: u32,
-    /// Whole seconds of the sender's clock.
+    /// When the node's last pong was received, in seconds of the sender's clock.
     pub pong_received_s: u32,
+    /// The node's address.
     pub addr: Addr,
+    /// The node's flags in the sender's view, including PFAIL and FAIL.
     pub flags: Flags,
 }
 
-/// A message of pub/sub.
+/// A Pub/Sub message.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Publication {
+    /// The channel name.
     pub channel: Bytes,
+    /// The payload.
     pub message: Bytes,
 }
 
-/// News for a node whose view of slots is outdated.
+/// The payload of an UPDATE message: one master's current slot configuration.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Update {
+    /// The id of the master that owns the slots.
     pub id: NodeId,
+    /// The owner's `configEpoch`.
     pub config_epoch: u64,
+    /// The owner's slots.
     pub slots: SlotSet,
 }
 
-/// The types of messages, in the order of their numbers on the wire.
+/// The type of a bus message (`CLUSTERMSG_TYPE_*`), in wire order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Kind {
+    /// PING: a heartbeat.
     Ping,
+    /// PONG: a heartbeat reply.
     Pong,
+    /// MEET: a heartbeat that introduces the sender.
     Meet,
+    /// FAIL: a failure announcement.
     Fail,
+    /// PUBLISH: a Pub/Sub message.
     Publish,
+    /// FAILOVER_AUTH_REQUEST: a vote request.
     AuthRequest,
+    /// FAILOVER_AUTH_ACK: a vote.
     AuthAck,
+    /// UPDATE: a slot configuration update.
     Update,
+    /// MFSTART: the start of a manual failover.
     MfStart,
+    /// PUBLISHSHARD: a sharded Pub/Sub message.
     PublishShard,
 }
 
 impl Kind {
+    /// All message types, in wire order.
     pub const ALL: [Kind; 10] = [
         Kind::Ping,
         Kind::Pong,
@@ -138,7 +181,7 @@ impl Kind {
         Kind::PublishShard,
     ];
 
-    /// The number of the type on the wire, where 9 stands for the messages of modules.
+    /// The type's number on the wire. 9 is skipped: Redis uses it for module messages.
     pub const fn number(self) -> u8 {
         if matches!(self, Kind::PublishShard) { 10 } else { self as u8 }
     }
@@ -161,7 +204,7 @@ impl Kind {
 }
 
 impl Header {
-    /// What a master says of itself that knows nothing yet: no slots, and all epochs 0.
+    /// Creates the header of a new master: no slots, and all epochs 0.
     pub fn new(sender: NodeId, addr: Addr) -> Header {
         Header {
             sender,
@@ -180,8 +223,8 @@ impl Header {
         }
     }
 
-    /// The same, with the word that follows from its fields; many messages share it. An address
-    /// follows from the steps that set it, which are in the digest themselves.
+    /// Computes `seal` from the other fields, once for all messages that share the header. The
+    /// address is left out: the steps that set it are already in the digest.
     pub fn sealed(mut self) -> Header {
         let mut digest = Digest::new();
         digest.bytes(self.sender.as_bytes());
@@ -203,7 +246,7 @@ impl Header {
         self
     }
 
-    /// Whether it says the same as another one but for the offset.
+    /// Whether this header equals `other` except possibly for the replication offset.
     pub fn differs_in_offset(&self, other: &Header) -> bool {
         let offset = other.offset;
         Header { offset, ..self.clone() }.sealed() == *other
@@ -211,6 +254,7 @@ impl Header {
 }
 
 impl Message {
+    /// The message type.
     pub fn kind(&self) -> Kind {
         match &self.body {
             Body::Ping(_) => Kind::Ping,
@@ -226,7 +270,7 @@ impl Message {
         }
     }
 
-    /// The gossip section, if this kind of message has one.
+    /// The gossip section; empty unless this is a PING, PONG or MEET.
     pub fn gossip(&self) -> &[Gossip] {
         match &self.body {
             Body::Ping(gossip) | Body::Pong(gossip) | Body::Meet(gossip) => gossip,
@@ -240,7 +284,7 @@ impl Message {
         }
     }
 
-    /// The gossip section of a message that has one.
+    /// The gossip section, mutably. Panics unless this is a PING, PONG or MEET.
     pub fn gossip_mut(&mut self) -> &mut Vec<Gossip> {
         match &mut self.body {
             Body::Ping(gossip) | Body::Pong(gossip) | Body::Meet(gossip) => gossip,
@@ -248,8 +292,9 @@ impl Message {
         }
     }
 
-    /// Takes the message into a digest, its header as one word. What it tells of others follows
-    /// from what its sender has heard and drawn, and shows in whom its readers ping next.
+    /// Adds the message to the run digest, with the header as its hash (`seal`). Gossip is left
+    /// out: it follows from the sender's inputs and RNG, and shows in which nodes the receivers
+    /// ping next.
     pub fn digest(&self, digest: &mut Digest) {
         digest_heartbeat(self.header.seal, self.kind(), digest);
         if let Some(hostname) = &self.hostname {
@@ -276,10 +321,10 @@ impl Message {
     }
 }
 
-/// Takes a heartbeat whose header has this seal into a digest, or the beginning of another message.
+/// Adds a bus message's type and header hash (`seal`) to the run digest.
 pub fn digest_heartbeat(seal: u64, kind: Kind, digest: &mut Digest) {
     digest.word(seal ^ kind as u64);
 }
 
-/// A message as it is shared between the sender's connections.
+/// A reference-counted bus message, shared between the sender's links.
 pub type Shared = Arc<Message>;

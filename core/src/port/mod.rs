@@ -1,8 +1,8 @@
-//! The port of a node to the world: what comes in, what goes out.
+//! A node's interface to the world: its inputs and effects.
 //!
-//! A node is a pure state machine, `handle(now, input, effects)`. Timer ticks and packets are one
-//! type of input; all that the node does is an effect, and each effect knows which of the facts
-//! noted during the same input brought it about.
+//! A node is a pure state machine, `handle(now, input, effects)`. Timer ticks and packets are
+//! inputs; everything the node does is an effect. Each effect records which fact of the same input
+//! caused it.
 
 pub mod alert;
 pub mod bus;
@@ -22,36 +22,36 @@ use stream::{Entry, Part};
 /// Which of a node's two listening ports a connection goes to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Service {
-    /// Commands of clients, and the replication links of replicas.
+    /// The client port: client commands and replication links.
     Client,
     /// The cluster bus.
     Bus,
 }
 
-/// What happens to a node.
+/// An input to a node's state machine.
 #[derive(Clone, Debug)]
 pub enum Input {
     /// The process has started.
     Started,
-    /// The timer of `serverCron`: every 100 ms.
+    /// The `serverCron` timer fired (every 100 ms).
     Tick,
-    /// A connection was accepted from a socket at the address `from`, on the node's own address
-    /// `at`. A program outside of the simulation reached the node by `host`, if that is another.
+    /// A connection from IP `from` was accepted on the node's own IP `at`. `host` is the address
+    /// that an external client used to reach the node, if it differs.
     Accepted { conn: ConnId, service: Service, from: Ipv4Addr, at: Ipv4Addr, host: Option<IpAddr> },
-    /// A connection that the node opened is established; `at` is its own address on it.
+    /// An outbound connection is established.
     LinkUp { conn: ConnId },
-    /// Nobody listens there.
+    /// An outbound connection was refused.
     LinkRefused { conn: ConnId },
     /// The other side closed, or reset, the connection.
     LinkClosed { conn: ConnId },
     /// Data arrived on a connection.
     Received { conn: ConnId, packet: Packet },
-    /// Nothing came on the connection for which the busy process waited.
+    /// The blocked process timed out waiting for data on this connection.
     GaveUp { conn: ConnId },
 }
 
 impl Input {
-    /// The connection on which it came.
+    /// The connection that the input belongs to; `None` for `Started` and `Tick`.
     pub fn conn(&self) -> Option<ConnId> {
         match *self {
             Input::Started | Input::Tick => None,
@@ -65,51 +65,53 @@ impl Input {
     }
 }
 
-/// What one `write` puts on a connection.
+/// The payload of one `write` on a connection.
 #[derive(Clone, Debug)]
 pub enum Packet {
+    /// A cluster bus message.
     Bus(bus::Shared),
+    /// A message on a replication link.
     Replication(Part),
     /// RESP, between a client and a server.
     Client(Bytes),
 }
 
-/// What a node does.
+/// An action that a node requests from the world.
 #[derive(Clone, Debug)]
 pub enum Effect {
     /// Opens a connection.
     Connect { conn: ConnId, to: Ipv4Addr, port: u16, service: Service },
-    /// Writes to one.
+    /// Writes a packet to a connection.
     Send { conn: ConnId, packet: Packet },
-    /// What was to be sent on a link that ended before it left: nothing is done.
+    /// A cancelled send: its link was closed before the write. Does nothing.
     Unsent,
-    /// Ends a connection.
+    /// Closes a connection.
     Close { conn: ConnId },
-    /// The process does nothing else for so long; what follows in the list is done afterwards. It
-    /// reads nothing, but for one connection on which it may wait: what comes there ends the time.
+    /// Blocks the process for `span`; later effects in the list happen afterwards. No input is read
+    /// meanwhile, except on `awaits`, where data ends the wait early.
     Busy { span: Span, awaits: Option<ConnId> },
-    /// Says what it noticed.
+    /// Reports a fact.
     Note(Box<Fact>),
-    /// There is more to do before the process sleeps, but not in this turn of its loop: it turns
-    /// again at once.
+    /// Requests another event loop iteration at once, because work is still pending.
     Again,
-    /// The process ends of its own accord.
+    /// The process exits.
     Exit,
 }
 
-/// An effect, and the place in the same list of the fact that brought it about; `None` if the input
-/// itself did.
+/// An effect and its cause.
 #[derive(Clone, Debug)]
 pub struct Caused {
+    /// The index, in the same list, of the fact that caused the effect; `None` if the input itself
+    /// did.
     pub because: Option<usize>,
+    /// The action to perform.
     pub effect: Effect,
 }
 
-/// How many messages that were read are kept for those that are written: some more than are under
-/// way at a time.
+/// The capacity of the pool of reusable messages: somewhat more than are in flight at once.
 const SPARES_MAX: usize = 256;
 
-/// The effects of one input, in order; and memory that is used again and again.
+/// The ordered effects of one input, and buffers that are reused between inputs.
 #[derive(Clone, Debug, Default)]
 pub struct Effects {
     list: Vec<Caused>,
@@ -117,17 +119,17 @@ pub struct Effects {
     spares: Vec<bus::Shared>,
 }
 
-/// The end of a [`Effects::begin`].
+/// A causal scope opened by [`Effects::begin`]; pass it to `Effects::end`.
 #[must_use = "give it to Effects::end"]
 pub struct Scope(Option<usize>);
 
 impl Effects {
-    /// Notes a fact that brings nothing else about during this input.
+    /// Reports a fact that causes no further effects during this input.
     pub fn note(&mut self, fact: Fact) {
         self.push(Effect::Note(Box::new(fact)));
     }
 
-    /// Notes a fact; what follows until [`Effects::end`] happens because of it.
+    /// Reports a fact and makes it the cause of all effects until [`Effects::end`].
     pub fn begin(&mut self, fact: Fact) -> Scope {
         let before = Scope(self.because);
         let place = self.list.len();
@@ -136,16 +138,18 @@ impl Effects {
         before
     }
 
+    /// Closes a causal scope and restores the previous cause.
     pub fn end(&mut self, scope: Scope) {
         self.because = scope.0;
     }
 
+    /// Queues a write of `packet` to a connection.
     pub fn send(&mut self, conn: ConnId, packet: Packet) {
         self.push(Effect::Send { conn, packet });
     }
 
-    /// Sends the next command of the stream to a replica: in one write with those before it, if
-    /// nothing was done since but telling replicas.
+    /// Sends a command of the replication stream to a replica. It is batched with the replica's
+    /// previous write if only other replication writes came in between.
     pub fn send_entry(&mut self, conn: ConnId, entry: Entry) {
         for caused in self.list.iter_mut().rev() {
             let Effect::Send { conn: to, packet: Packet::Replication(Part::Commands(entries)) } =
@@ -163,7 +167,7 @@ impl Effects {
         self.send(conn, Packet::Replication(Part::Commands(vec![entry])));
     }
 
-    /// A bus link ends in this turn: what was said on it in the same turn does not leave.
+    /// Cancels the bus messages queued for a link that is closed in the same event loop iteration.
     pub fn take_back(&mut self, conn: ConnId) {
         for Caused { effect, .. } in &mut self.list {
             if matches!(effect, Effect::Send { conn: on, packet: Packet::Bus(_) } if *on == conn) {
@@ -172,27 +176,29 @@ impl Effects {
         }
     }
 
+    /// Appends an effect, attributed to the current cause.
     pub fn push(&mut self, effect: Effect) {
         self.list.push(Caused { because: self.because, effect });
     }
 
-    /// Takes the effects out, leaving the memory for the next input.
+    /// Drains the effects, keeping the allocation for the next input.
     pub fn drain(&mut self) -> impl Iterator<Item = Caused> + '_ {
         self.because = None;
         self.list.drain(..)
     }
 
+    /// Iterates over the queued effects in order.
     pub fn iter(&self) -> impl Iterator<Item = &Effect> + '_ {
         self.list.iter().map(|caused| &caused.effect)
     }
 
-    /// An old ping or pong to write over; nobody else has it.
+    /// Takes a uniquely owned PING or PONG from the pool, to be overwritten.
     pub fn spare(&mut self) -> Option<bus::Shared> {
         self.spares.pop()
     }
 
-    /// A message was read. If it is a ping or pong that nobody else has, its memory, which the
-    /// processor has at hand, is that of the next one that is written.
+    /// Returns a processed message to the pool if it is a uniquely owned PING or PONG. The next
+    /// heartbeat reuses its memory, which is still in the CPU cache.
     pub fn recycle(&mut self, mut message: bus::Shared) {
         if self.spares.len() < SPARES_MAX
             && matches!(message.body, bus::Body::Ping(_) | bus::Body::Pong(_))
@@ -202,11 +208,12 @@ impl Effects {
         }
     }
 
+    /// Whether no effect is queued.
     pub fn is_empty(&self) -> bool {
         self.list.is_empty()
     }
 
-    /// Whether something is to be written to a bus link.
+    /// Whether a cluster bus message is queued.
     pub fn speaks_on_bus(&self) -> bool {
         self.iter().any(|it| matches!(it, Effect::Send { packet: Packet::Bus(_), .. }))
     }
@@ -220,7 +227,7 @@ mod tests {
         Entry { args: vec![Bytes::from_static(b"PING")].into(), end }
     }
 
-    /// To whom the writes go, and the offsets in each.
+    /// The connection of each replication write, and the end offsets of its commands.
     fn writes(mut effects: Effects) -> Vec<(u32, Vec<u64>)> {
         let write = |caused: Caused| match caused.effect {
             Effect::Send { conn, packet: Packet::Replication(Part::Commands(entries)) } => {

@@ -1,10 +1,9 @@
-//! What travels between a master and its replica.
+//! Messages on a replication link.
 //!
-//! The rule (Redis 7.0, `replication.c`): the replica connects to the master's client port, pings,
-//! says on which port it listens and what it understands, and asks with PSYNC for the part of the
-//! stream that it lacks. It gets either that part or a whole snapshot, and from then on the stream
-//! of commands; it acknowledges the processed offset every second. Offsets count the RESP bytes of
-//! the commands.
+//! The rule (Redis 7.0, `replication.c`): the replica connects to the master's client port, sends
+//! PING, its listening port and its capabilities, and requests the missing part of the replication
+//! stream with PSYNC. It receives either that part or a full snapshot, and then the stream of
+//! commands; it acknowledges its offset every second. Offsets count the RESP bytes of the commands.
 
 use std::sync::Arc;
 
@@ -13,63 +12,65 @@ use bytes::Bytes;
 use crate::data::Keyspace;
 use crate::words::{Digest, NodeId};
 
-/// A replication id: 160 random bits that name one history of writes.
+/// A replication id: 160 random bits that identify one history of writes.
 pub type ReplId = NodeId;
 
-/// What a replica says to be let in.
+/// The user and password with which a replica authenticates to its master.
 #[derive(Clone, Debug)]
 pub struct Credentials {
     pub user: String,
     pub password: String,
 }
 
-/// One command of the stream.
+/// One command of the replication stream.
 #[derive(Clone, Debug)]
 pub struct Entry {
     pub args: Arc<[Bytes]>,
-    /// The offset after it.
+    /// The replication offset after this command.
     pub end: u64,
 }
 
-/// One part of the conversation on a replication link.
+/// A message between a master and its replica.
 #[derive(Clone, Debug)]
 pub enum Part {
-    /// The replica asks whether the master is there.
+    /// The replica's PING, which opens the handshake.
     Ping,
-    /// It is.
+    /// The master's reply to PING.
     Pong,
     /// AUTH, with `masterauth`.
     Auth(Box<Credentials>),
-    /// The master does not know who this is, or the password is wrong.
+    /// The master's authentication or authorization error.
     Denied,
-    /// The master follows somebody itself, and has no stream to pass on just now.
+    /// NOMASTERLINK: the master is itself a replica and is not connected to its own master.
     NoStream,
-    /// REPLCONF listening-port.
+    /// REPLCONF listening-port: the replica's client port.
     Port { port: u16 },
-    /// REPLCONF capa.
+    /// REPLCONF capa: the replica's capabilities.
     Capa,
-    /// The answer to each REPLCONF.
+    /// The master's OK reply to a handshake command.
     Ok,
-    /// An empty line for a replica that waits for its snapshot, so that it does not give up.
+    /// A keepalive newline for a replica that is waiting for its snapshot.
     Newline,
-    /// Asks to continue `replid` from `offset` on (the next byte wanted), or for everything.
+    /// PSYNC with a replication id and the offset of the next byte wanted; `None` requests a full
+    /// resync.
     Psync { want: Option<(ReplId, u64)> },
-    /// PSYNC with the word FAILOVER: the other side is to become the master first.
+    /// PSYNC with FAILOVER: the receiver must first become the master.
     Swap { replid: ReplId, offset: u64 },
-    /// A snapshot will follow when the master has made one.
+    /// FULLRESYNC: a snapshot follows once the master has created one.
     FullResync { replid: ReplId, offset: u64 },
-    /// All keys, as they are after `offset`.
+    /// The snapshot of a full resync: the keyspace at `offset`.
     Snapshot { offset: u64, keyspace: Box<Keyspace> },
-    /// The stream goes on after `offset`, under this id.
+    /// CONTINUE: the partial resync is accepted, and the stream continues under `replid`.
     Continue { replid: ReplId },
-    /// The next commands of the stream, at least one.
+    /// The next commands of the replication stream; never empty.
     Commands(Vec<Entry>),
     /// REPLCONF ACK: the replica has processed the stream up to `offset`.
     Ack { offset: u64 },
 }
 
 impl Part {
-    /// The command as which a replica says it, if a replica does.
+    /// The name of the Redis command for a message that a replica sends; `None` for the master's
+    /// messages.
     pub const fn command(&self) -> Option<&'static str> {
         match self {
             Part::Ping => Some("ping"),
@@ -80,6 +81,7 @@ impl Part {
         }
     }
 
+    /// A short lower-case name of the message type. Part of the run digest.
     pub const fn name(&self) -> &'static str {
         match self {
             Part::Ping => "ping",
@@ -100,7 +102,7 @@ impl Part {
         }
     }
 
-    /// Takes the part into a digest.
+    /// Adds the message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         digest.bytes(self.name().as_bytes());
         match self {

@@ -1,8 +1,8 @@
-//! SENTINEL, and the commands that a Sentinel answers in a way of its own, as rows.
+//! The SENTINEL command, and a Sentinel's own versions of INFO, PUBLISH and ROLE.
 //!
 //! The rule (Redis 7.0, `sentinel.c: sentinelCommand, sentinelInfoCommand, sentinelRoleCommand,
 //! sentinelPublishCommand`). How we differ: the subcommands CONFIG, DEBUG, INFO-CACHE,
-//! PENDING-SCRIPTS and SIMULATE-FAILURE are unknown, and HELP has words of its own.
+//! PENDING-SCRIPTS and SIMULATE-FAILURE are unknown, and the text of HELP is our own.
 
 use bytes::Bytes;
 
@@ -18,11 +18,11 @@ struct Row {
     run: Run,
 }
 
-/// A function that does a command; its error is a reply.
+/// A command handler; `Err` is an error reply.
 type Run = fn(&mut Call) -> Done;
 type Done = Result<Reply, Reply>;
 
-/// A call of a client, whose number of arguments was checked.
+/// A client's command, with its arity already checked, and the state that it runs on.
 struct Call<'a> {
     sentinel: &'a mut Sentinel,
     server: &'a mut Server,
@@ -76,13 +76,13 @@ const ROWS: &[Row] = &[
     row("sentinel|help", 2, "", "What there is of SENTINEL.", help),
 ];
 
-/// Commands of every server that do something else here.
+/// Server commands that a Sentinel overrides.
 const CHANGED: &[(&str, Run)] = &[("info", info), ("publish", publish), ("role", role)];
 
 /// The sections of INFO that a Sentinel has in common with other servers.
 const SECTIONS: [&str; 4] = ["server", "clients", "stats", "cpu"];
 
-/// The subcommands of SENTINEL, and the commands that are changed.
+/// The specs of the SENTINEL subcommands and of the overridden server commands.
 pub fn specs() -> impl Iterator<Item = &'static Spec> {
     let is_changed = |spec: &&Spec| CHANGED.iter().any(|(name, _)| *name == spec.name);
     ROWS.iter().map(|row| &row.spec).chain(server::specs().filter(is_changed))
@@ -113,7 +113,7 @@ impl Call<'_> {
         String::from_utf8_lossy(&self.args[at]).into_owned()
     }
 
-    /// The place of the group that the call names.
+    /// The index of the group named by the first argument; the error is the reply.
     fn named(&self) -> Result<usize, Reply> {
         let found = self.sentinel.groups.iter().position(|group| group.name() == self.word(2));
         found.ok_or_else(|| Reply::error("ERR No such master with that name"))
@@ -208,7 +208,7 @@ fn reset(call: &mut Call) -> Done {
     Ok(Reply::Integer(count))
 }
 
-/// The options before a wrong one stay set.
+/// SENTINEL SET. Options before an invalid one stay applied.
 fn set(call: &mut Call) -> Done {
     let words: Vec<String> = (3..call.args.len()).map(|at| call.word(at)).collect();
     call.with_group(|group, _, turn| words.chunks(2).try_for_each(|pair| group.set(pair, turn)))??;

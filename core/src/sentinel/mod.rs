@@ -1,8 +1,8 @@
-//! A Sentinel: a server without keys that watches masters, and replaces one that has failed.
+//! Redis Sentinel: a server without keys that monitors masters and fails them over.
 //!
-//! The problem: servers without a cluster do not watch each other, so no replica takes over by
-//! itself. The idea: other processes do it, as ordinary clients. They ask with PING and INFO, find
-//! each other through a channel of the servers, elect a leader, and the leader sends REPLICAOF.
+//! The problem: standalone servers do not monitor each other, so no replica takes over by itself.
+//! The idea: separate processes do it, as ordinary clients. They poll with PING and INFO, discover
+//! each other through a Pub/Sub channel on the servers, and elect a leader, which sends REPLICAOF.
 //!
 //! | file | concern |
 //! |---|---|
@@ -35,7 +35,7 @@ pub use group::{Down, Sighting};
 pub use instance::Kind;
 pub use tilt::draw_period;
 
-/// What a server knows as a Sentinel.
+/// The state of a server in Sentinel mode (`sentinelState`).
 #[derive(Clone, Debug)]
 pub struct Sentinel {
     myself: Myself,
@@ -43,13 +43,13 @@ pub struct Sentinel {
 }
 
 impl Sentinel {
-    /// One that watches nobody.
+    /// Creates a Sentinel with a random id that monitors no master.
     pub fn new(server: &mut Server) -> Sentinel {
         let id = NodeId::random(server.dice());
         Sentinel { myself: Myself::new(id, 0, server.now_ms()), groups: Vec::new() }
     }
 
-    /// The Sentinel that starts at `now_ms` with the configuration file of this one.
+    /// Returns the Sentinel as it would be after a restart at `now_ms` from its configuration file.
     pub fn restarted(&self, now_ms: u64) -> Sentinel {
         Sentinel {
             myself: Myself::new(self.id(), self.epoch(), now_ms),
@@ -65,7 +65,7 @@ impl Sentinel {
         self.myself.epoch()
     }
 
-    /// What it believes of each server and each other Sentinel.
+    /// This Sentinel's view of every monitored server and other Sentinel, one per address.
     pub fn sightings(&self) -> Vec<Sighting> {
         let mut all: Vec<Sighting> = Vec::new();
         for sighting in self.groups.iter().flat_map(Group::sightings) {
@@ -76,7 +76,7 @@ impl Sentinel {
         all
     }
 
-    /// Takes an input in; what concerns its clients goes on to the server.
+    /// Handles one input. Inputs on client connections are passed to the server.
     pub fn handle(&mut self, server: &mut Server, input: Input) {
         match input {
             Input::Started => self.announce(server),

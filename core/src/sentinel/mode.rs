@@ -1,7 +1,7 @@
-//! What a server asks of its Sentinel: which commands there are, and what they do.
+//! The `Mode` implementation of a Sentinel: command lookup and dispatch.
 //!
-//! The rule (Redis 7.0, `server.c: populateCommandTable`): a Sentinel has no keys. It knows only
-//! SENTINEL and a few commands about connections and channels; all others are unknown.
+//! The rule (Redis 7.0, `server.c: populateCommandTable`): a Sentinel has no keys. It supports only
+//! SENTINEL and a few connection and Pub/Sub commands; all others are unknown.
 
 use bytes::Bytes;
 
@@ -10,7 +10,7 @@ use crate::data::{self, Reply, Spec};
 use crate::server::{Additions, Mode, Server};
 use crate::words::ConnId;
 
-/// The commands that a Sentinel answers as every server does.
+/// The ordinary server commands that a Sentinel supports unchanged.
 #[rustfmt::skip]
 const COMMON: &[&str] = &[
     "acl", "auth", "client", "command", "hello", "ping", "psubscribe", "punsubscribe", "shutdown",

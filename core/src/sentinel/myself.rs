@@ -1,8 +1,8 @@
-//! What a Sentinel has once, however many masters it watches: its id, its epoch and its voice.
+//! A Sentinel's global state (id, current epoch, TILT), and the context that emits its events.
 //!
 //! The rule (Redis 7.0, `sentinel.c: sentinelEvent, sentinelFlushConfig`): the epoch only grows.
-//! The Sentinel writes its configuration file whenever it learns something that must survive a
-//! restart. How we differ: there is no file; a restart takes these parts from the old process.
+//! The Sentinel rewrites its configuration file whenever state changes that must survive a restart.
+//! How we differ: there is no file; a restart copies this state from the old process.
 
 use super::tilt::Tilt;
 use crate::port::alert::{Alert, Figure, Signal};
@@ -32,7 +32,7 @@ impl Myself {
     }
 }
 
-/// The Sentinel with its server, while it handles one input.
+/// The Sentinel's global state and its server, borrowed while one input is handled.
 pub(super) struct Turn<'a> {
     myself: &'a mut Myself,
     server: &'a mut Server,
@@ -47,7 +47,7 @@ impl<'a> Turn<'a> {
         self.server
     }
 
-    /// Its id as messages have it.
+    /// This Sentinel's id as a hex string, as used in messages.
     pub fn id(&self) -> String {
         self.myself.id.to_string()
     }
@@ -60,17 +60,17 @@ impl<'a> Turn<'a> {
         self.server.now_ms()
     }
 
-    /// How long ago a moment was; 0 if it is still to come.
+    /// The milliseconds elapsed since `at_ms`; 0 if it is in the future.
     pub fn age_ms(&self, at_ms: u64) -> u64 {
         self.now_ms().saturating_sub(at_ms)
     }
 
-    /// Whether something was more than `span_ms` ago, or never.
+    /// Whether `at_ms` is `None` or further in the past than the given duration.
     pub fn is_older(&self, at_ms: Option<u64>, span_ms: u64) -> bool {
         at_ms.is_none_or(|at_ms| self.age_ms(at_ms) > span_ms)
     }
 
-    /// For how long it has been in TILT, if it is.
+    /// How long the Sentinel has been in TILT mode; `None` if it is not.
     pub fn tilted_ms(&self) -> Option<u64> {
         self.myself.tilt.since_ms().map(|since_ms| self.age_ms(since_ms))
     }
@@ -85,7 +85,7 @@ impl<'a> Turn<'a> {
         }
     }
 
-    /// Another Sentinel has named an epoch.
+    /// Adopts another Sentinel's epoch if it is greater than the current one.
     pub fn hear_epoch(&mut self, epoch: u64) {
         if epoch > self.epoch() {
             self.save();
@@ -93,7 +93,7 @@ impl<'a> Turn<'a> {
         }
     }
 
-    /// Begins the next epoch, and returns it.
+    /// Increments the current epoch and returns it.
     pub fn raise_epoch(&mut self) -> u64 {
         self.enter_epoch(self.epoch().saturating_add(1));
         self.epoch()
@@ -112,7 +112,8 @@ impl<'a> Turn<'a> {
         self.because_of(alert, |_| {});
     }
 
-    /// Tells of an alert, and does what follows from it.
+    /// Emits an event (`sentinelEvent`), then runs the closure with the event as the cause of its
+    /// effects.
     pub fn because_of(&mut self, alert: Alert, deed: impl FnOnce(&mut Turn)) {
         if alert.signal.is_published() {
             let (channel, message) = (alert.signal.name().into(), alert.text.to_string().into());

@@ -12,14 +12,14 @@ pub(super) struct Settings {
     pub quorum: u64,
     pub down_after_ms: u64,
     pub failover_timeout_ms: u64,
-    /// How many replicas turn to a new master at the same time.
+    /// How many replicas are reconfigured to a new master at a time.
     pub parallel_syncs: u64,
-    /// With these the Sentinel logs in at the servers; empty if there is none.
+    /// The `auth-user` for the monitored servers; empty if unset, like the password.
     pub user: String,
     pub password: String,
 }
 
-/// What kind of setting was changed.
+/// The kind of option that SENTINEL SET changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Changed {
     Number,
@@ -64,7 +64,7 @@ impl Settings {
         }
     }
 
-    /// Writes one setting; the error is the reply.
+    /// Sets one option; the error is the reply.
     pub fn set(&mut self, name: &str, value: Option<&String>) -> Result<Changed, Reply> {
         let row = ROWS.iter().find(|(known, _)| name.eq_ignore_ascii_case(known));
         let wrong = |what: &str| Reply::error(format!("ERR {what} for SENTINEL SET '{name}'"));

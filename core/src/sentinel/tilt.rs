@@ -1,11 +1,11 @@
-//! The timer of a Sentinel, and TILT: what it does when it cannot trust its clock.
+//! The Sentinel timer, and TILT mode for when the clock is unreliable.
 //!
 //! The problem: after a pause or a jump of the clock, every server seems to have been silent.
 //!
 //! The rule (Redis 7.0, `sentinel.c: sentinelTimer, sentinelCheckTiltCondition`): if the clock has
-//! gone back between two ticks, or forward by more than two seconds, the Sentinel decides nothing
-//! for 30 seconds. It still asks and listens. The timer fires 10 to 19 times a second, at random,
-//! so that two Sentinels seldom ask for votes at the same moment.
+//! gone back between two timer runs, or forward by more than two seconds, the Sentinel decides
+//! nothing for 30 seconds. It keeps monitoring. The timer fires 10 to 19 times a second, at random,
+//! so that two Sentinels rarely request votes at the same time.
 
 use crate::port::alert::{Alert, Signal};
 use crate::words::{Dice, Span};
@@ -28,7 +28,8 @@ impl Tilt {
         self.since_ms
     }
 
-    /// The timer fires; the alert, if TILT begins or ends.
+    /// Checks the clock in a timer run (`sentinelCheckTiltCondition`). Returns the event if TILT
+    /// begins or ends.
     pub fn on_tick(&mut self, now_ms: u64) -> Option<Alert> {
         let gap_ms = now_ms.checked_sub(std::mem::replace(&mut self.ticked_ms, now_ms));
         if gap_ms.is_none_or(|gap_ms| gap_ms > GAP_MS_MAX) {
@@ -40,7 +41,7 @@ impl Tilt {
     }
 }
 
-/// How long it is until the next tick.
+/// Samples the time until the next timer run, for a frequency of 10 to 19 Hz.
 pub fn draw_period(dice: &mut Dice) -> Span {
     Span::from_millis(1_000 / (10 + dice.below(10)))
 }

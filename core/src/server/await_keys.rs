@@ -1,17 +1,16 @@
-//! Clients that wait for a key to have something for them: BLPOP and its kin.
+//! Clients blocked on keys: BLPOP and the other blocking commands.
 //!
 //! The rule (Redis 7.0, `blocked.c: handleClientsBlockedOnKeys`, `timeout.c:
 //! clientsCronHandleTimeout`, `cluster.c: clusterRedirectBlockedClientIfNeeded`):
-//! 1. When a call is done, and all that it changed, the keys that it changed are looked at in their
-//!    order. For each, those who wait for it are served, the longest waiting first, as long as the
-//!    key has something for them.
-//! 2. Replicas are told what was done for the client: the call that does not wait.
-//! 3. Ten times a second it is asked whether the node still serves the key. If not, the client is
-//!    sent to whoever does.
-//! 4. Inside of a transaction nobody waits: the answer is the same as if the time were over.
+//! 1. After a command and all its effects, the keys it made ready are handled in order. The clients
+//!    blocked on each key are served first come, first served, while the key has data for them.
+//! 2. The non-blocking equivalent of the command is propagated to replicas.
+//! 3. Ten times a second the node checks that it still serves the key. If not, the client is
+//!    redirected to the new owner.
+//! 4. Inside a transaction a command never blocks: it replies as if it had timed out.
 //!
-//! How we differ: the client's own call runs again for the key that is ready; in Redis a function
-//! of the type serves it. What differs follows from `Waits`.
+//! How we differ: the blocked command itself is re-executed for the ready key, whereas Redis has a
+//! function per data type. `Waits` describes the differences.
 
 use bytes::Bytes;
 
@@ -23,17 +22,17 @@ use super::tracking;
 use crate::data::{Group, Reply, Row, Waits};
 use crate::words::ConnId;
 
-/// What a client waits for.
+/// A command that is blocked on keys.
 #[derive(Clone, Debug)]
 pub(super) struct Awaited {
     row: &'static Row,
-    /// The call as its client made it.
+    /// The arguments as the client sent them.
     args: Call,
     waits: Waits,
 }
 
 impl Awaited {
-    /// The name of the command that waits.
+    /// The name of the blocked command.
     pub fn command(&self) -> &'static str {
         self.row.name
     }
@@ -42,7 +41,7 @@ impl Awaited {
         self.row.group
     }
 
-    /// The call that waits.
+    /// The table entry and arguments of the blocked command.
     pub fn call(&self) -> (&'static Row, &[Bytes]) {
         (self.row, &self.args)
     }
@@ -53,7 +52,7 @@ impl Awaited {
 }
 
 impl Server {
-    /// A call found nothing, and its client may wait.
+    /// Blocks a client whose command found no data (`blockForKeys`).
     pub(super) fn await_keys(
         &mut self,
         conn: ConnId,
@@ -65,7 +64,7 @@ impl Server {
         self.blocked.add(Waiting { conn, until_ms, awaits });
     }
 
-    /// Rules 1 and 2.
+    /// Serves the clients blocked on keys that became ready (rules 1 and 2).
     pub(super) fn serve_ready_keys(&mut self) {
         while let Some(key) = self.blocked.next_ready() {
             let for_it = self.blocked.for_keys().filter(|(_, awaited)| awaited.is_for(&key));
@@ -94,7 +93,8 @@ impl Server {
         }
     }
 
-    /// Rule 3.
+    /// Unblocks, with a redirection error, the clients blocked on keys that this node no longer
+    /// serves (rule 3).
     pub fn turn_waiting_clients_away(&mut self, mode: &dyn Mode) {
         let errors = self.blocked.for_keys().filter_map(|(conn, awaited)| {
             let key = awaited.waits.keys.first()?;
@@ -113,7 +113,7 @@ mod tests {
 
     const NOTHING: &str = "*-1\r\n";
 
-    /// Clients of which each has made one of these calls, and one more that does not wait.
+    /// Connects one blocked client per command in `calls`, plus one client that is not blocked.
     fn waiting<const N: usize>(server: &mut Server, calls: [&str; N]) -> ([ConnId; N], ConnId) {
         let clients = calls.map(|call| {
             let client = server.connect();

@@ -1,12 +1,13 @@
-//! Blocked clients: who waits, for what, and until when.
+//! Blocked clients and their timeouts.
 //!
 //! The rule (Redis 7.0, `blocked.c`, `timeout.c: handleBlockedClientsTimeout`):
-//! 1. A client waits for replicas to have its writes (`wait`), or for a key to have something for
-//!    it (`await_keys`). It reads nothing meanwhile. Times are looked at whenever the node wakes.
-//! 2. CLIENT UNBLOCK wakes it as if its time were over, or with an error; either counts as a call
-//!    that failed.
-//! 3. When the node begins to follow a master, whoever is blocked gets an error and is
-//!    disconnected: what it waits for will not come. Calls that a pause put off are not meant.
+//! 1. A client blocks until replicas acknowledge its writes (WAIT) or until a key has data (BLPOP
+//!    and the like). Its input is not processed meanwhile. Timeouts are checked whenever the event
+//!    loop runs.
+//! 2. CLIENT UNBLOCK unblocks it as if it had timed out, or with an error; either counts as a
+//!    failed call.
+//! 3. When the node becomes a replica, all blocked clients get an error and are disconnected, since
+//!    they could never be served. Clients postponed by a pause are exempt.
 
 use std::collections::VecDeque;
 
@@ -20,24 +21,24 @@ use super::replication::Replication;
 use crate::data::{self, Flags, Group, Reply, Waits};
 use crate::words::ConnId;
 
-/// A client that waits.
+/// A blocked client.
 #[derive(Clone, Debug)]
 pub(super) struct Waiting {
     pub conn: ConnId,
-    /// 0 or less: without end.
+    /// The deadline in Unix milliseconds; 0 or less means no timeout.
     pub until_ms: i64,
     pub awaits: Awaits,
 }
 
-/// What a client waits for.
+/// The condition on which a client is blocked.
 #[derive(Clone, Debug)]
 pub(super) enum Awaits {
-    /// So many replicas that have the stream up to here.
+    /// WAIT: `replicas` replicas must acknowledge `offset`.
     Acks {
         replicas: i64,
         offset: u64,
     },
-    /// The same before this call runs.
+    /// CLUSTER SETSLOT: `replicas` replicas must acknowledge `offset` before `call` runs.
     Confirmation {
         replicas: usize,
         offset: u64,
@@ -47,7 +48,7 @@ pub(super) enum Awaits {
 }
 
 impl Awaits {
-    /// The name of the command that waits.
+    /// The name of the blocked command.
     fn command(&self) -> &'static str {
         match self {
             Awaits::Acks { .. } => "wait",
@@ -57,13 +58,13 @@ impl Awaits {
     }
 }
 
-/// Who is blocked, in the order in which it began.
+/// The blocked clients, in the order in which they blocked.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Blocked {
     list: Vec<Waiting>,
-    /// Keys that changed while somebody waits for them.
+    /// Keys that became ready while a client was blocked on them.
     ready: VecDeque<Bytes>,
-    /// Whose call the replicas have: it comes again, and runs.
+    /// Clients whose command the replicas have acknowledged; it runs when it is processed again.
     confirmed: Vec<ConnId>,
 }
 
@@ -72,7 +73,7 @@ impl Blocked {
         self.list.is_empty()
     }
 
-    /// How many do not wait for ever.
+    /// Returns the number of blocked clients that have a timeout.
     pub fn timed(&self) -> usize {
         self.list.iter().filter(|waiting| waiting.until_ms > 0).count()
     }
@@ -86,7 +87,8 @@ impl Blocked {
         self.take_confirmed(conn);
     }
 
-    /// The calls that enough replicas have, with their clients, which wait no longer.
+    /// Removes and returns the clients, with their commands, whose offset enough replicas have
+    /// acknowledged.
     pub fn confirmed(&mut self, replication: &Replication) -> Vec<(ConnId, Call)> {
         let mut confirmed = Vec::new();
         self.list.retain(|waiting| match &waiting.awaits {
@@ -102,7 +104,7 @@ impl Blocked {
         confirmed
     }
 
-    /// Whether the call that a client makes is one that the replicas have.
+    /// Whether the replicas have acknowledged this client's pending command. Clears the mark.
     pub fn take_confirmed(&mut self, conn: ConnId) -> bool {
         let before = self.confirmed.len();
         self.confirmed.retain(|&other| other != conn);
@@ -113,7 +115,7 @@ impl Blocked {
         self.list.iter().find(|waiting| waiting.conn == conn)
     }
 
-    /// Those who wait for keys, each with its client.
+    /// Iterates over the clients blocked on keys.
     pub fn for_keys(&self) -> impl Iterator<Item = (ConnId, &Awaited)> {
         self.list.iter().filter_map(|waiting| match &waiting.awaits {
             Awaits::Keys(awaited) => Some((waiting.conn, &**awaited)),
@@ -121,8 +123,8 @@ impl Blocked {
         })
     }
 
-    /// Keys may have something for calls of these groups. If none of a group waits, whatever for,
-    /// nobody looks at its keys (`blocked.c: signalKeyAsReady`).
+    /// Marks keys as ready. A key is skipped unless a client is blocked on it and some client is
+    /// blocked in a command of the key's group (`blocked.c: signalKeyAsReady`).
     pub fn touch(&mut self, ready: &[(Group, Bytes)]) {
         if self.list.is_empty() {
             return;
@@ -172,13 +174,13 @@ pub(super) fn unblock(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<
 }
 
 impl Server {
-    /// Answers those whose time is over.
+    /// Unblocks the clients whose timeout has expired.
     pub fn end_waits(&mut self) {
         let now_ms = self.now_ms() as i64;
         self.wake_those(|_, waiting| waiting.until_ms > 0 && waiting.until_ms < now_ms);
     }
 
-    /// Answers those of whom this holds as if their time were over.
+    /// Unblocks the clients that satisfy `holds`, with their timeout reply.
     pub(super) fn wake_those(&mut self, holds: impl Fn(&Server, &Waiting) -> bool) {
         if self.blocked.list.is_empty() {
             return;
@@ -191,7 +193,7 @@ impl Server {
         }
     }
 
-    /// What a client is told whose time is over.
+    /// Returns the reply that a blocked client gets on timeout.
     fn reply_when_over(&self, waiting: &Waiting) -> Reply {
         match &waiting.awaits {
             Awaits::Acks { offset, .. } => {
@@ -204,7 +206,7 @@ impl Server {
         }
     }
 
-    /// Answers a blocked client, and serves it again before the node sleeps.
+    /// Replies to a blocked client and queues it to be served again in `before_sleep`.
     pub(super) fn wake_with(&mut self, conn: ConnId, reply: &Reply) {
         self.blocked.forget(conn);
         self.reply_to_client(conn, reply);
@@ -214,7 +216,8 @@ impl Server {
         self.wake_client(conn);
     }
 
-    /// Rule 3 (`blocked.c: disconnectAllBlockedClients`).
+    /// Sends an error to all blocked clients and closes them (rule 3;
+    /// `blocked.c: disconnectAllBlockedClients`).
     pub(super) fn disconnect_blocked_clients(&mut self) {
         let blocked = self.clients().filter(|(_, client)| client.serving == Serving::Blocked);
         let blocked: Vec<ConnId> = blocked.map(|(conn, _)| conn).collect();

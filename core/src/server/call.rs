@@ -1,22 +1,25 @@
-//! One call of a client: checked, then queued, put off, or run.
+//! Command dispatch: a command is checked, then rejected, queued, postponed or executed.
 //!
 //! The rule (Redis 7.0, `server.c: processCommand, call, propagatePendingCommands`), in the order
-//! in which a call is checked:
-//! 1. Is the command known, and is its number of arguments right?
-//! 2. Who is not known may say little; some commands may not stand in a transaction; and each user
-//!    says what its rules allow (`acl`).
-//! 3. Does this node serve its keys (`redirect`)? For EXEC: those of all that it would run.
-//! 4. A server with a limit of memory has room: OOM. A master that must have good replicas has
-//!    enough of them: NOREPLICAS.
-//! 5. A replica writes nothing: READONLY.
-//! 6. Who listens to channels in RESP2 may not say much else.
-//! 7. A replica that lost its master serves nothing, if it is told so: MASTERDOWN. A script that
-//!    does not end has to be ended first: BUSY. Who monitors the calls of others touches no keys.
-//! 8. Clients are paused: the call waits, and is checked from the first rule on afterwards.
-//! 9. Inside of a transaction it is queued.
+//! of the checks:
+//! 1. The command must exist and have the right arity.
+//! 2. An unauthenticated client may run only a few commands; some commands are not allowed in a
+//!    transaction; and the user's ACL rules must allow the command.
+//! 3. This node must serve the command's keys (`redirect`). For EXEC, the keys of all queued
+//!    commands count.
+//! 4. Memory use must be within `maxmemory` (OOM), and a master must have `min-replicas-to-write`
+//!    good replicas (NOREPLICAS).
+//! 5. A read-only replica rejects writes (READONLY).
+//! 6. A subscribed RESP2 client may run only a few commands.
+//! 7. A replica without a link to its master rejects commands if `replica-serve-stale-data` is off
+//!    (MASTERDOWN). A busy script must be killed first (BUSY). A MONITOR client may not access
+//!    keys.
+//! 8. While clients are paused the command is postponed; afterwards it is checked again from
+//!    rule 1.
+//! 9. Inside a transaction the command is queued.
 //!
-//! The rules 2 and 4 to 7 stand in `refusals`. Only then it runs. What it changed goes to the
-//! replicas when all of it is done, as one transaction if it is more than one command.
+//! Rules 2 and 4 to 7 are in `refusals`. Only then is the command executed. Its writes are
+//! propagated when it has finished, wrapped in MULTI/EXEC if there is more than one.
 
 pub(super) mod refusals;
 
@@ -38,10 +41,10 @@ use crate::data::{self, Context, Flags, Group, Outcome, Reply, Role, Seen};
 use crate::words::ConnId;
 use refusals::{AFTER, BEFORE, Candidate, Rule};
 
-/// What the checks say of a call.
+/// The result of the checks that precede a command.
 enum Gate {
     Refused(Reply),
-    /// Its user may not make it.
+    /// Denied by the user's ACL rules.
     Forbidden(Lack, Command),
     Redirected(Reply),
     Postponed,
@@ -49,16 +52,17 @@ enum Gate {
     Runs(Command),
 }
 
-/// What became of a call.
+/// Whether a command completed or blocked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Served {
     Done,
-    /// Its client waits for the answer.
+    /// The client is blocked and gets its reply later.
     Blocked,
 }
 
 impl Server {
-    /// A whole call of a client, from the checks on.
+    /// Checks a client's command, then rejects, queues, postpones or executes it
+    /// (`processCommand`).
     pub(super) fn process_call(&mut self, mode: &mut dyn Mode, conn: ConnId, args: Call) {
         if is_of_browser(&args[0]) {
             return self.close_client(conn);
@@ -98,7 +102,8 @@ impl Server {
         }
     }
 
-    /// A call that does not run counts under its name, if it has one, and its error does.
+    /// Replies with `error`, flags an open transaction, and updates the error statistics and, for a
+    /// known command, `rejected_calls`.
     fn refuse_call(
         &mut self,
         mode: &dyn Mode,
@@ -113,7 +118,7 @@ impl Server {
         Served::Done
     }
 
-    /// The nine rules, for a command that is known.
+    /// Applies the nine rules to a command that exists.
     fn judge_call(
         &self,
         mode: &dyn Mode,
@@ -164,7 +169,8 @@ impl Server {
         Gate::Runs(command)
     }
 
-    /// Runs a call that nothing holds back, and propagates what it changed.
+    /// Executes a command that passed all checks, propagates its writes, and serves the clients it
+    /// unblocked.
     fn run_unit(
         &mut self,
         mode: &mut dyn Mode,
@@ -193,7 +199,7 @@ impl Server {
         served
     }
 
-    /// Runs and answers a call as part of a unit that somebody else ends.
+    /// Executes a command and sends its reply. The caller propagates the pending writes.
     pub(super) fn run_call(
         &mut self,
         mode: &mut dyn Mode,
@@ -217,7 +223,8 @@ impl Server {
         Served::Done
     }
 
-    /// Runs a call as part of a unit, for whoever passes the answer on.
+    /// Executes a command and returns its reply without sending it. The caller propagates the
+    /// pending writes.
     pub(super) fn perform(
         &mut self,
         mode: &mut dyn Mode,
@@ -227,7 +234,7 @@ impl Server {
     ) -> Answer {
         let spec = command.spec();
         match command {
-            // PING is the one that listeners may say.
+            // PING is the only data command allowed in the subscribed context.
             Command::Data(row)
                 if row.flags.contains(Flags::LISTENING) && self.is_in_subscribed_context(conn) =>
             {
@@ -286,7 +293,7 @@ impl Server {
         }
     }
 
-    /// What a call on the keys needs to know.
+    /// Builds the execution context of a data command. It holds the key RNG until `end_context`.
     pub(super) fn call_context(&mut self) -> Context {
         let context = Context::new(self.now, self.role_in_calls());
         let mut context = context.with_dialect(self.profile().dialect);
@@ -299,14 +306,15 @@ impl Server {
         context
     }
 
-    /// A call on the keys is over.
+    /// Finishes a data command: takes back the key RNG, publishes keyspace events and signals ready
+    /// keys.
     pub(super) fn end_context(&mut self, context: Context) {
         self.key_dice = context.dice;
         self.publish_events(context.events);
         self.blocked.touch(&context.ready);
     }
 
-    /// A key at random, for RANDOMKEY.
+    /// Executes RANDOMKEY.
     pub(super) fn random_key(&mut self) -> Reply {
         let mut context = self.call_context();
         let mut dice = context.dice.clone();
@@ -318,7 +326,8 @@ impl Server {
         self.take_outcome(outcome)
     }
 
-    /// Takes in what a call on the keys has changed; its reply.
+    /// Applies the side effects of a data command (touched keys, dirty count, propagation) and
+    /// returns its reply.
     pub(super) fn take_outcome(&mut self, outcome: Outcome) -> Reply {
         tracking::note_flush(self, &outcome);
         self.touch_keys(&outcome.touched);
@@ -327,25 +336,25 @@ impl Server {
         outcome.reply
     }
 
-    /// While clients are paused no key is deleted, as at a replica
-    /// (`db.c: expireIfNeeded`).
+    /// Returns the role that decides whether expired keys are deleted. While clients are paused a
+    /// master keeps them, like a replica (`db.c: expireIfNeeded`).
     fn role_in_calls(&self) -> Role {
         if self.is_replica() || self.pauses.any() { Role::Replica } else { Role::Master }
     }
 
-    /// Writes that replicas must follow; they leave when the call that makes them is done.
+    /// Queues writes for propagation at the end of the current command (`alsoPropagate`).
     pub(super) fn also_propagate(&mut self, calls: Vec<Call>) {
         self.unit.extend(calls);
     }
 
-    /// Sends what was gathered for replicas, as one transaction if it is more than one command.
+    /// Propagates the queued writes, wrapped in MULTI/EXEC if there is more than one.
     pub(super) fn propagate_unit(&mut self) {
         let calls = std::mem::take(&mut self.unit);
         self.propagate(data::in_transaction(calls));
     }
 
-    /// Answers a call that was answered [`Answer::Later`], and serves its client again, unless it
-    /// is in a transaction that has another such call.
+    /// Sends the reply of a command that returned [`Answer::Later`] and resumes its client, unless
+    /// another command of the same transaction defers its reply too.
     pub(super) fn finish_call(&mut self, mode: &mut dyn Mode, conn: ConnId, reply: &Reply) {
         self.reply_to_client(conn, reply);
         let answer = self.resume_transaction(mode, conn);
@@ -363,7 +372,7 @@ impl Server {
         self.wake_client(conn);
     }
 
-    /// A master deletes keys whose time is over, ten times a second.
+    /// Deletes expired keys on a master; runs ten times a second (`activeExpireCycle`).
     pub(super) fn expire_keys(&mut self) {
         const KEYS_PER_TICK: usize = 200;
         let has_due_fields = self.keyspace.hash_with_due_fields(self.now).is_some();
@@ -386,8 +395,8 @@ impl Server {
     }
 }
 
-/// Words with which HTTP requests begin. A browser that was lured into sending commands to a server
-/// in its network sends one of them first (`networking.c: securityWarningCommand`).
+/// Whether `name` is `POST` or `Host:`, which indicate a cross-protocol attack by an HTTP request
+/// from a browser (`networking.c: securityWarningCommand`).
 fn is_of_browser(name: &[u8]) -> bool {
     name.eq_ignore_ascii_case(b"post") || name.eq_ignore_ascii_case(b"host:")
 }

@@ -1,10 +1,10 @@
-//! A client, as a server keeps it: who it is, how it speaks, and what it waits for.
+//! The per-connection state of a client: identity, protocol, flags and buffers.
 //!
 //! The rule (Redis 7.0, `server.h: client`, `networking.c: createClient, resetClient`): a client
-//! has a number that no other client of this process ever had. What it sends is read as far as it
-//! may be served: a blocked client's calls stay in its buffer. What is said to it gathers in
-//! another buffer and leaves before the server sleeps. ASKING holds for one call: it is taken back
-//! after every call but ASKING itself, and after none inside of a transaction.
+//! has an ID that is unique within the process. Its input is parsed only while it can be served: a
+//! blocked client's commands stay in the query buffer. Replies collect in the output buffer, which
+//! is flushed before the event loop sleeps. ASKING lasts for one command: it is cleared after every
+//! command except ASKING itself, but never inside a transaction.
 
 use std::net::{IpAddr, Ipv4Addr};
 
@@ -17,18 +17,18 @@ use super::replication::Introduction;
 use super::transaction::Queue;
 use crate::data::{self, Args, CallReader, Flags, Limits, Protocol, Reply};
 
-/// A call that was read whole, its name first.
+/// The arguments of a fully parsed command, its name first.
 pub(super) type Call = Args;
 
-/// A client's connection, as the server keeps it.
+/// The server-side state of a client connection (`client` in Redis).
 #[derive(Clone, Debug)]
 pub struct Client {
-    /// From 1; numbers are never used again.
+    /// The client ID. IDs start at 1 and are never reused.
     pub(super) id: u64,
     pub(super) ip: Ipv4Addr,
-    /// By which host it reached this node, if that is another than the node's own address.
+    /// The address through which the client reached this node, if it differs from the node's own.
     pub(super) host: Option<IpAddr>,
-    /// Empty if it gave none.
+    /// The name set with CLIENT SETNAME; empty if there is none.
     pub(super) name: Bytes,
     pub(super) protocol: Protocol,
     pub(super) login: Login,
@@ -39,78 +39,78 @@ pub struct Client {
     pub(super) cached: Cached,
     pub(super) mute: Mute,
     pub(super) last_command: Option<&'static str>,
-    /// When it connected, and when something was last said by it or to it, in seconds.
+    /// The time of connection, in Unix seconds. `spoke_s` is the time of the last input or reply.
     pub(super) since_s: u64,
     pub(super) spoke_s: u64,
-    /// The most that it said lately, and that was said to it.
+    /// The recent peak size of the query buffer. `said` is that of the output buffer.
     pub(super) heard: Peak,
     pub(super) said: Peak,
-    /// Where the stream stood after its last call.
+    /// The replication offset after the client's last command (`woff`).
     pub(super) written: u64,
-    /// The calls since MULTI.
+    /// The commands queued since MULTI; `None` outside a transaction.
     queue: Option<Box<Queue>>,
     pub(super) serving: Serving,
-    /// What it said of itself as a replica.
+    /// The options that the client announced with REPLCONF.
     pub(super) introduction: Introduction,
     reader: CallReader,
     input: BytesMut,
     output: BytesMut,
 }
 
-/// Whether a client accepts the reads of a replica (READONLY, READWRITE).
+/// Whether a client may read from a replica (READONLY, READWRITE).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reads {
     FromMaster,
     FromReplica,
 }
 
-/// Whether a client's memory is spared when all clients have too much (CLIENT NO-EVICT).
+/// Whether a client is exempt from client eviction (CLIENT NO-EVICT).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Spared {
     Yes,
     No,
 }
 
-/// Whether a client said ASKING, so that a slot which is still being imported serves it.
+/// Whether a client has sent ASKING, which gives it access to a slot that is being imported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Asking {
     Yes,
     No,
 }
 
-/// Whether the keys of the next call are tracked as those of others, or as CLIENT CACHING said.
+/// Whether CLIENT CACHING overrides key tracking for the client's next command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Cached {
     AsUsual,
     AsSaid,
 }
 
-/// Whether a client's calls are answered (CLIENT REPLY).
+/// The reply mode of a client (CLIENT REPLY).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Mute {
     Never,
     Always,
-    /// The call after the one that runs is not answered.
+    /// The reply to the next command is suppressed.
     Next,
-    /// The call that runs is not answered.
+    /// The reply to the current command is suppressed.
     ThisOne,
 }
 
-/// What is done with what a client sends.
+/// Whether a client's input is being processed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Serving {
-    /// It is read and answered.
+    /// Commands are parsed and executed.
     Reads,
-    /// It stays in the buffer: the client waits for the reply to its last call.
+    /// Input stays in the query buffer until the blocked command has its reply.
     Blocked,
-    /// It stays in the buffer, and this call before it: clients are paused.
+    /// Clients are paused: this command is held, and further input stays in the query buffer.
     Postponed(Call),
-    /// The connection ends as soon as what was said has left.
+    /// The connection is closed once the output buffer is flushed.
     Closes,
 }
 
-/// The address of whoever opened a connection. The network has no ports of clients: this one is
-/// made of the client's number.
+/// Formats a client's `ip:port`. The simulated network has no source ports, so the port is derived
+/// from the client ID.
 pub(super) fn addr_of(ip: Ipv4Addr, id: u64) -> String {
     const PORTS: u64 = 20_000;
     format!("{ip}:{}", 40_000 + id % PORTS)
@@ -151,7 +151,7 @@ impl Client {
         }
     }
 
-    /// What RESET takes back; a transaction and subscriptions lie elsewhere.
+    /// Resets the connection state for RESET. The caller clears the transaction and subscriptions.
     pub(super) fn renew(&mut self, login: Login) {
         self.name = Bytes::new();
         self.login = login;
@@ -162,18 +162,19 @@ impl Client {
         self.mute = Mute::Never;
     }
 
-    /// Its end of the connection.
+    /// Returns the client's `ip:port`.
     pub(super) fn addr(&self) -> String {
         addr_of(self.ip, self.id)
     }
 
-    /// It has said this, in a form of its own (a simulated replica).
+    /// Records a command from a simulated replica, which arrives as a typed message instead of
+    /// RESP.
     pub(super) fn hear(&mut self, command: &'static str, now_s: u64) {
         self.last_command = Some(command);
         self.spoke_s = now_s;
     }
 
-    /// The version of RESP in which it is spoken to.
+    /// Returns the RESP version: 2 or 3.
     pub(super) fn resp(&self) -> u8 {
         match self.protocol {
             Protocol::Resp2 => 2,
@@ -181,24 +182,24 @@ impl Client {
         }
     }
 
-    /// How many bytes of what it sent are no whole call yet.
+    /// Returns the number of unparsed bytes in the query buffer.
     pub(super) fn unread(&self) -> usize {
         self.input.len()
     }
 
-    /// How many bytes of what it sent are kept: those that wait, those of a call that is not whole
-    /// yet, and those of the calls that wait for EXEC.
+    /// Returns the bytes of input held for this client: the query buffer, a partly parsed command,
+    /// and the commands queued for EXEC.
     pub(super) fn kept(&self) -> u64 {
         let queued = self.queue.as_ref().map_or(0, |queue| queue.bytes());
         queued + (self.input.len() + self.reader.held()) as u64
     }
 
-    /// Whether something waits to leave.
+    /// Whether the output buffer has bytes to flush.
     pub(super) fn has_output(&self) -> bool {
         !self.output.is_empty()
     }
 
-    /// How much waits to leave, in bytes.
+    /// Returns the size of the output buffer in bytes.
     pub(super) fn output_len(&self) -> usize {
         self.output.len()
     }
@@ -223,7 +224,8 @@ impl Client {
         self.queue = queue.map(Box::new);
     }
 
-    /// A call is over, be it an empty one, and what was said for one call only with it.
+    /// Clears the one-shot flags (ASKING, CLIENT CACHING, CLIENT REPLY SKIP) after a command, even
+    /// an empty one (`resetClient`).
     pub(super) fn end_call(&mut self, flags: Flags) {
         if self.queue.is_none() && !flags.contains(Flags::MARKS_NEXT) {
             self.asking = Asking::No;
@@ -239,14 +241,15 @@ impl Client {
         };
     }
 
-    /// Takes bytes of the client in.
+    /// Appends received bytes to the query buffer.
     pub(super) fn take_in(&mut self, bytes: &[u8], now_s: u64) {
         self.spoke_s = now_s;
         self.input.extend_from_slice(bytes);
         self.heard.raise(self.input.len(), now_s, 1);
     }
 
-    /// The next whole call, if the client is served and has sent one.
+    /// Parses the next command. `None` if it is incomplete or the client is blocked, postponed or
+    /// closing.
     pub(super) fn next_call(
         &mut self,
         limits: Limits,
@@ -257,8 +260,7 @@ impl Client {
         self.reader.next(&mut self.input, limits)
     }
 
-    /// Gives back the memory of a long call that was read (`server.c:
-    /// clientsCronResizeQueryBuffer`).
+    /// Frees a large query buffer once it is empty (`server.c: clientsCronResizeQueryBuffer`).
     pub(super) fn give_memory_back(&mut self) {
         const KEPT_BYTES: usize = 64 * 1024;
         if self.input.is_empty() && self.input.capacity() > KEPT_BYTES {
@@ -266,17 +268,17 @@ impl Client {
         }
     }
 
-    /// Adds a reply, in the client's protocol, to what leaves before the server sleeps.
+    /// Appends a reply to the output buffer, in the client's protocol.
     pub(super) fn say(&mut self, reply: &Reply) {
         data::encode_reply(reply, self.protocol, &mut self.output);
     }
 
-    /// Adds the head of a list of replies that follow one by one.
+    /// Appends the header of an array whose `len` elements are added separately.
     pub(super) fn say_head(&mut self, len: usize) {
         data::encode_array_head(len, &mut self.output);
     }
 
-    /// Adds an attribute of the reply that follows; only RESP3 has them.
+    /// Appends an attribute for the next reply. Does nothing in RESP2.
     pub(super) fn say_attribute(&mut self, name: &Reply, value: &Reply) {
         if self.protocol == Protocol::Resp3 {
             self.output.extend_from_slice(b"|1\r\n");
@@ -285,7 +287,7 @@ impl Client {
         }
     }
 
-    /// Takes out what waits to leave.
+    /// Takes the contents of the output buffer.
     pub(super) fn take_output(&mut self) -> Bytes {
         self.output.split().freeze()
     }

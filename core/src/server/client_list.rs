@@ -1,15 +1,15 @@
-//! CLIENT LIST, INFO and KILL: the clients of a node, and away with some of them.
+//! CLIENT LIST, CLIENT INFO and CLIENT KILL.
 //!
 //! The rule (Redis 7.0, `networking.c: clientCommand, catClientInfoString, getClientType`): a
-//! client's line has its number, addresses, name, ages, flags and last command. KILL ends whoever
-//! fits all of its conditions, and spares the client that asks unless SKIPME says no; its older
-//! form names one address and spares nobody. A client that kills itself gets its answer first.
+//! client's line shows its ID, addresses, name, age, idle time, flags and last command. KILL closes
+//! the clients that match all filters, except the caller unless `SKIPME no` is given; the old form
+//! takes one address and does not skip the caller. A client that kills itself gets its reply first.
 //!
-//! Replicas are clients too (S), and so is the master, while its stream flows (M): a link that is
-//! killed is made anew.
+//! Replicas are listed as clients (flag S), and so is the master while the link is up (flag M). A
+//! killed replication link is re-established.
 //!
-//! How we differ: file descriptors and the ports of clients are made from their numbers, at either
-//! end of a replication link from that of the client there.
+//! How we differ: file descriptors and client ports are derived from client IDs; each end of a
+//! replication link uses its own ID for the link.
 
 use std::net::Ipv4Addr;
 
@@ -24,7 +24,7 @@ use crate::data::{self, Reply};
 use crate::port::Effect;
 use crate::words::ConnId;
 
-/// The kinds of clients that TYPE tells apart.
+/// A client type, as in the TYPE filter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
     Normal,
@@ -45,7 +45,7 @@ impl Kind {
     }
 }
 
-/// Which clients KILL means: those who fit all that is said.
+/// The filters of CLIENT KILL. A client must match all that are set.
 #[derive(Clone, Debug, Default)]
 struct Wanted {
     id: Option<u64>,
@@ -53,7 +53,7 @@ struct Wanted {
     kind: Option<Kind>,
     addr: Option<Bytes>,
     local_addr: Option<Bytes>,
-    /// Whom the conditions spare.
+    /// The caller's connection, if SKIPME applies.
     spares: Option<ConnId>,
 }
 
@@ -151,7 +151,7 @@ impl Wanted {
     }
 }
 
-/// A client as the list shows it.
+/// The fields of one CLIENT LIST line.
 struct Row {
     conn: ConnId,
     kind: Kind,
@@ -160,10 +160,10 @@ struct Row {
     local_addr: String,
     name: String,
     flags: String,
-    /// Who hears of the keys that it tracks.
+    /// The `redir` field: the ID of the client that receives the tracking invalidations.
     redirection: i64,
     memory: Held,
-    /// The length of its transaction.
+    /// The number of queued commands; `None` outside a transaction.
     multi: Option<usize>,
     command: String,
     user: String,
@@ -197,7 +197,7 @@ impl Row {
 }
 
 impl Server {
-    /// All clients, in the order of their numbers; replicas that speak RESP are among them.
+    /// Iterates over the RESP clients in ID order, including replicas that speak RESP.
     pub(super) fn clients(&self) -> impl Iterator<Item = (ConnId, &Client)> {
         let mut clients: Vec<(ConnId, &Client)> = (self.conns.iter())
             .filter_map(|(conn, kind)| match kind {
@@ -209,14 +209,14 @@ impl Server {
         clients.into_iter()
     }
 
-    /// A client as the list shows it.
+    /// Returns a client's CLIENT LIST line without the newline; empty for an unknown connection.
     pub(super) fn line_of(&self, conn: ConnId) -> String {
         let client = self.client_or_replica(conn);
         let line = client.map_or_else(String::new, |client| self.row_of(conn, client).line());
         line.trim_end().to_owned()
     }
 
-    /// The connections of a user, replicas included.
+    /// Returns the connections authenticated as `user`, including replicas.
     pub(super) fn clients_of(&self, user: &[u8]) -> Vec<ConnId> {
         let conns = self.conns.iter().map(|(conn, _)| conn);
         let is_of_user =
@@ -224,7 +224,7 @@ impl Server {
         conns.filter(is_of_user).collect()
     }
 
-    /// All who are in the list, in the order of their numbers.
+    /// Returns the CLIENT LIST entries in ID order, including replicas and the master.
     fn rows(&self) -> Vec<Row> {
         let row = |(conn, kind): (ConnId, &Conn)| match kind {
             Conn::FromClient(client) | Conn::FromReplica(client) => Some(self.row_of(conn, client)),
@@ -300,7 +300,7 @@ impl Server {
         if self.pubsub.listens(conn) { Kind::PubSub } else { Kind::Normal }
     }
 
-    /// Ends a connection that is in the list; a replication link is lost as by any other end.
+    /// Closes a listed connection. A replication link is handled like any other disconnect.
     pub(super) fn end_client(&mut self, conn: ConnId) {
         if self.client(conn).is_some() {
             return self.close_client(conn);
@@ -309,7 +309,7 @@ impl Server {
         self.end_link(conn, Refused::No);
     }
 
-    /// The node's own end of its clients' connections.
+    /// Returns the `laddr` field: this node's end of client connections.
     fn local_addr(&self) -> String {
         format!("{}:{}", self.own_ip(), self.listens_at.port)
     }

@@ -1,14 +1,14 @@
-//! Client connections: bytes in, calls run, replies out.
+//! Client connections: reading input, executing commands and flushing replies.
 //!
 //! The rule (Redis 7.0, `networking.c: processInputBuffer, handleClientsWithPendingWrites,
-//! freeClient`): the whole calls of a client are run in order, as long as it is served; a mistake
-//! in the protocol is answered, and ends the connection. Replies gather, and leave before the
-//! server sleeps, so that several calls sent at once are answered at once. Who is told something by
-//! the call of another one hears it in the same moment. A closed client is forgotten by everybody
-//! who knew it.
+//! freeClient`): a client's complete commands run in order until it blocks. A protocol error gets
+//! an error reply and closes the connection. Replies are buffered and flushed before the event loop
+//! sleeps, so pipelined commands are answered together. Messages that a command produces for other
+//! clients are flushed at the same instant. A closed client is removed from every subsystem.
 //!
-//! How we differ: Redis keeps as many replies for a normal client as it asks for, unless
-//! `client-output-buffer-limit` is set. Here a client that asks for very much at once is closed.
+//! How we differ: Redis buffers any amount of output for a normal client unless
+//! `client-output-buffer-limit` is set. Here a client that requests a very large amount at once is
+//! closed.
 
 use std::net::{IpAddr, Ipv4Addr};
 
@@ -23,31 +23,32 @@ use crate::data::{Flags, Limits, Peer, Reply};
 use crate::port::{Effect, Packet};
 use crate::words::{Addr, ConnId};
 
-/// With more than this, in bytes, a client gets no further reply in the same moment: it is closed.
+/// The output buffer limit in bytes. A client that exceeds it before a flush gets no further
+/// replies and is closed.
 const OUTPUT_AT_ONCE_MAX: usize = 64 << 20;
 
-/// What a connection is for.
+/// The role of a connection, with its state.
 #[derive(Clone, Debug)]
 pub(super) enum Conn {
-    /// A client, or a replica that has not asked for the stream yet.
+    /// A client, or a replica that has not started the replication handshake yet.
     FromClient(Box<Client>),
     /// The replication link to this server's master.
     ToMaster,
-    /// The replication link of a replica, which came as a client.
+    /// The replication link from a replica, which connected as a client.
     FromReplica(Box<Client>),
-    /// This server as a client of the one to which its keys migrate.
+    /// An outgoing MIGRATE connection to a target node.
     ToTarget,
-    /// The same with whole slots, and what came that is no whole reply yet.
+    /// An outgoing connection to the target of an atomic slot migration, with its unparsed input.
     ToTaker(BytesMut),
 }
 
-/// What a row's function answers to its client.
+/// The response of a command handler: a reply, none, or a deferred one.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Answer {
     One(Reply),
-    /// Nothing, now or later.
+    /// No reply is left to send, now or later.
     Nothing,
-    /// The client is blocked, and whoever wakes it answers ([`Node::wake_client`]).
+    /// The client is blocked; the code that unblocks it sends the reply and calls `wake_client`.
     Later,
 }
 
@@ -57,17 +58,17 @@ impl From<Reply> for Answer {
     }
 }
 
-/// The clients to whom something was said or who were woken during this input.
+/// The clients that have pending output or were unblocked during the current input.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Outbox {
-    /// Who has replies that wait to leave, in the order in which the first was given.
+    /// The clients with pending output, in the order of their first reply.
     told: Vec<ConnId>,
-    /// Who is served again, in the order in which they were woken.
+    /// The clients to serve again, in the order in which they were unblocked.
     woken: Vec<ConnId>,
 }
 
 impl Outbox {
-    /// Whether nobody is to be answered or served again.
+    /// Whether no client needs to be flushed or served again.
     pub(super) fn is_empty(&self) -> bool {
         self.told.is_empty() && self.woken.is_empty()
     }
@@ -81,7 +82,7 @@ impl Server {
         }
     }
 
-    /// A client, or a replica, which came as one.
+    /// Returns the client state of a normal client or a replica.
     pub(super) fn client_or_replica(&self, conn: ConnId) -> Option<&Client> {
         match self.conns.get(conn) {
             Some(Conn::FromClient(client) | Conn::FromReplica(client)) => Some(client),
@@ -96,7 +97,7 @@ impl Server {
         }
     }
 
-    /// The address and the name of who made a call: a client, or the master, in its stream.
+    /// Returns the address and name of a command's sender: a client or the master.
     pub(super) fn caller(&self, conn: ConnId) -> Option<(String, Bytes)> {
         match self.conns.get(conn)? {
             Conn::FromClient(client) => Some((client.addr(), client.name.clone())),
@@ -108,8 +109,8 @@ impl Server {
         }
     }
 
-    /// Lets a client in, unless there are too many; links with other nodes count as well
-    /// (`networking.c: acceptCommonHandler`).
+    /// Accepts a client, or rejects it if `maxclients` is reached. The cluster bus `links` count
+    /// too (`networking.c: acceptCommonHandler`).
     pub(super) fn accept_client(
         &mut self,
         links: u64,
@@ -133,13 +134,14 @@ impl Server {
         self.conns.insert(conn, Conn::FromClient(Box::new(client)));
     }
 
-    /// A number that no client of this process ever had.
+    /// Allocates a client ID that is unique within this process.
     pub(super) fn number_client(&mut self) -> u64 {
         self.clients_numbered += 1;
         self.clients_numbered
     }
 
-    /// Bytes of a client: every whole call in them is run, in order.
+    /// Handles input from a client: executes all complete commands in order, then enforces the
+    /// query buffer limit.
     pub(super) fn on_client_bytes(&mut self, mode: &mut dyn Mode, conn: ConnId, bytes: &Bytes) {
         let now_s = self.now.seconds();
         let Some(client) = self.client_mut(conn) else { return };
@@ -155,18 +157,19 @@ impl Server {
         }
     }
 
-    /// How much a client has sent that is no whole call yet, in bytes.
+    /// Returns the number of unparsed bytes in a client's query buffer.
     pub fn unused_input(&self, conn: ConnId) -> usize {
         self.client(conn).map_or(0, Client::unread)
     }
 
-    /// How much a client may send in one call.
+    /// Returns the protocol limits for a client, which are stricter before authentication.
     fn limits_of(&self, client: &Client) -> Limits {
         let peer = if self.must_log_in(client) { Peer::Unknown } else { Peer::Known };
         Limits { arg_bytes_max: self.config.sizes.string_bytes, peer }
     }
 
-    /// Runs a client's calls as long as there are whole ones and it is served.
+    /// Executes a client's buffered commands until none is complete or the client blocks
+    /// (`processInputBuffer`).
     fn serve_client(&mut self, mode: &mut dyn Mode, conn: ConnId) {
         while let Some(limits) = self.client(conn).map(|client| self.limits_of(client))
             && let Some(client) = self.client_mut(conn)
@@ -185,8 +188,8 @@ impl Server {
         }
     }
 
-    /// Brings news to a client, in its protocol, whether or not it wants replies. It leaves before
-    /// the node sleeps.
+    /// Buffers a message for a client in its protocol, regardless of CLIENT REPLY. It is flushed in
+    /// `before_sleep`.
     pub fn send_to_client(&mut self, conn: ConnId, news: &Reply) {
         let dialect = self.profile().dialect;
         if !dialect.shortest_doubles {
@@ -196,21 +199,21 @@ impl Server {
         self.tell_client(conn, |client| client.say(&news));
     }
 
-    /// Replies to a client's call, unless it wants no replies.
+    /// Buffers a reply for a client, unless CLIENT REPLY suppresses it.
     pub fn reply_to_client(&mut self, conn: ConnId, reply: &Reply) {
         if self.wants_replies(conn) {
             self.send_to_client(conn, reply);
         }
     }
 
-    /// Opens a reply that is a list; its parts are given as replies of their own.
+    /// Starts an array reply whose `len` elements are added as separate replies.
     pub(super) fn open_reply(&mut self, conn: ConnId, len: usize) {
         if self.wants_replies(conn) {
             self.tell_client(conn, |client| client.say_head(len));
         }
     }
 
-    /// Says something about the reply that follows.
+    /// Adds a RESP3 attribute for the next reply.
     pub(super) fn add_attribute(&mut self, conn: ConnId, name: &Reply, value: &Reply) {
         if self.wants_replies(conn) {
             self.tell_client(conn, |client| client.say_attribute(name, value));
@@ -236,7 +239,7 @@ impl Server {
         self.client(conn).is_some_and(|client| matches!(client.mute, Mute::Never | Mute::Next))
     }
 
-    /// Gives a client what a row answered.
+    /// Applies a handler's response: sends the reply or blocks the client.
     pub(super) fn answer(&mut self, conn: ConnId, answer: &Answer) {
         match answer {
             Answer::One(reply) => self.reply_to_client(conn, reply),
@@ -245,7 +248,7 @@ impl Server {
         }
     }
 
-    /// Ends a connection as soon as what was said to the client has left.
+    /// Closes a connection once its pending output is flushed.
     pub(super) fn close_after_reply(&mut self, conn: ConnId) {
         self.hold_client(conn, Serving::Closes);
         self.outbox.told.push(conn);
@@ -259,18 +262,19 @@ impl Server {
         }
     }
 
-    /// Puts a call off until the clients' pause is over.
+    /// Postpones a command until the client pause ends.
     pub(super) fn postpone_client(&mut self, conn: ConnId, call: Call) {
         self.hold_client(conn, Serving::Postponed(call));
         self.pauses.postpone(conn);
     }
 
-    /// Serves a blocked client again before the node sleeps; whoever calls this has answered it.
+    /// Queues a blocked client to be served again in `before_sleep`. The caller has already sent
+    /// its reply.
     pub(super) fn wake_client(&mut self, conn: ConnId) {
         self.outbox.woken.push(conn);
     }
 
-    /// Runs what woken clients have sent meanwhile, a postponed call first
+    /// Executes the buffered commands of unblocked clients, a postponed command first
     /// (`blocked.c: processUnblockedClients`).
     pub(super) fn serve_woken_clients(&mut self, mode: &mut dyn Mode) {
         if self.outbox.woken.is_empty() {
@@ -287,7 +291,7 @@ impl Server {
         }
     }
 
-    /// Sends what was said to clients, and closes those that are to be closed.
+    /// Flushes pending output, and closes the clients marked for closing.
     pub(super) fn flush_clients(&mut self) {
         if self.outbox.told.is_empty() {
             return;
@@ -310,8 +314,9 @@ impl Server {
         }
     }
 
-    /// Once a second: ends connections on which nothing was said for longer than `timeout`, but for
-    /// those that wait for something (`timeout.c: clientsCronHandleTimeout`).
+    /// Closes clients that have been idle for longer than `timeout`, except blocked clients,
+    /// subscribers, monitors and replicas. Runs once a second
+    /// (`timeout.c: clientsCronHandleTimeout`).
     pub(super) fn close_idle_clients(&mut self) {
         let longest_s = self.config.client_timeout_s;
         if longest_s == 0 {
@@ -329,15 +334,15 @@ impl Server {
         idle.into_iter().for_each(|conn| self.close_client(conn));
     }
 
-    /// Ends a client's connection at once.
+    /// Closes a client's connection immediately, discarding pending output.
     pub(super) fn close_client(&mut self, conn: ConnId) {
         self.on_replica_closed(conn);
         self.forget_client(conn);
         self.out.push(Effect::Close { conn });
     }
 
-    /// A client keeps its connection and its number, and nothing else (`networking.c:
-    /// clearClientConnectionState`).
+    /// Resets all state of a client except its connection and ID
+    /// (`networking.c: clearClientConnectionState`).
     pub(super) fn renew_client(&mut self, conn: ConnId) {
         tracking::forget_client(self, conn);
         self.discard_transaction(conn);
@@ -350,8 +355,7 @@ impl Server {
         }
     }
 
-    /// Every concern that knows of a client forgets it: its connection is gone, or it turned out
-    /// to be a replica.
+    /// Removes a client from all subsystems, because it disconnected or became a replica.
     pub(super) fn forget_client(&mut self, conn: ConnId) {
         self.pauses.forget(conn);
         self.watches.forget(conn);

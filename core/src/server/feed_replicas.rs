@@ -1,15 +1,18 @@
 //! The master's side of replication.
 //!
-//! The rule (Redis 7.0, `replication.c: syncCommand, masterTryPartialResync,
-//! replicationFeedSlaves, replicationCron`): a partial resync is granted when the wanted id is this
-//! history's, or the previous one's up to the offset at which it ended, and the backlog has what
-//! follows. Otherwise the replica waits; once a second, if somebody has waited for
-//! `repl-diskless-sync-delay`, all who wait get one snapshot. The first replica of a master without
-//! a backlog begins a new history. The offset grows only while there is a backlog; a master that
-//! had no replica for `repl-backlog-ttl` frees it, and takes a new id at once, because whatever it
-//! does from then on is not counted. Every `repl-ping-replica-period` rounds of the process, not
-//! seconds since the last ping, a PING goes into the stream; but not while clients are paused for a
-//! manual failover: the offset has to stand still.
+//! The rule (Redis 7.0, `replication.c: syncCommand, masterTryPartialResync, replicationFeedSlaves,
+//! replicationCron`): a partial resync is granted if the requested replication ID is the current
+//! one, or the previous one up to the offset at which it ended, and the backlog holds the rest of
+//! the stream. Otherwise the replica waits for a full resync: once a second, if any replica has
+//! waited for `repl-diskless-sync-delay`, all waiting replicas get the same snapshot.
+//!
+//! The first replica of a master without a backlog starts a new history. The offset grows only
+//! while there is a backlog. A master that has had no replica for `repl-backlog-ttl` frees the
+//! backlog and takes a new ID at once, because its later writes are not counted.
+//!
+//! A PING is written to the stream every `repl-ping-replica-period` cron runs (not seconds since
+//! the last PING), except while clients are paused for a manual failover, when the offset must not
+//! advance.
 
 use super::client::Call;
 use super::connection::Conn;
@@ -28,7 +31,7 @@ use crate::words::{Addr, ConnId};
 use bytes::Bytes;
 
 impl Server {
-    /// What a replica says on its link.
+    /// Handles a message from a replica on its replication link.
     pub(in crate::server) fn on_replica_part(&mut self, conn: ConnId, part: Part) {
         let unknown = self.client(conn).is_some_and(|client| self.must_log_in(client));
         let now_s = self.now.seconds();
@@ -85,9 +88,9 @@ impl Server {
         }
     }
 
-    /// A replica whose user may not acknowledge gets an error, which would be taken for a part of
-    /// the stream: so it is dropped. In Redis a replica does so in its next round only, so what it
-    /// says at once does not count.
+    /// Drops a replica whose ACK was denied by ACL, because it would read the error reply as part
+    /// of the stream. In Redis that happens only in the replica's next cron run, so an ACK within
+    /// the same second is ignored.
     fn answer_replica(&mut self, conn: ConnId) {
         let now_s = self.now.seconds();
         if self.replication.replica_mut(conn).is_some_and(|replica| replica.last_ack_s < now_s) {
@@ -121,7 +124,8 @@ impl Server {
         }
     }
 
-    /// Whether the backlog has what follows; the verdict is the offset that the replica has.
+    /// Decides whether a partial resync is possible. Returns the replica's offset, or the reason
+    /// for a full resync.
     fn judge_sync(&self, want: Option<(ReplId, u64)>) -> Result<u64, FullSyncReason> {
         let (id, next) = want.ok_or(FullSyncReason::FirstSync)?;
         let shared = |(previous, end): (ReplId, u64)| previous == id && next <= end;
@@ -194,7 +198,8 @@ impl Server {
         }
     }
 
-    /// One snapshot for all who wait, if one of them has waited long enough.
+    /// Sends one snapshot to all waiting replicas, if any of them has waited for
+    /// `repl-diskless-sync-delay`.
     fn send_snapshots(&mut self) {
         let now_s = self.now.seconds();
         let delay_s = self.config.repl_sync_delay_s;
@@ -244,7 +249,8 @@ impl Server {
         }
     }
 
-    /// Writes that replicas must follow; what a replica writes of its own goes nowhere.
+    /// Appends writes to the AOF and the replication stream. A replica's local writes are not
+    /// replicated.
     pub(in crate::server) fn propagate(&mut self, calls: Vec<Call>) {
         self.append(calls.iter().map(|call| &call[..]));
         let follows = self.replication.source.is_some();
@@ -266,8 +272,8 @@ impl Server {
         self.pass_on(Entry { args, end });
     }
 
-    /// One command of the stream, into the backlog and to the replicas: a master's own, or what a
-    /// replica got from its master.
+    /// Adds a command to the backlog and sends it to the replicas. On a replica, this forwards its
+    /// master's stream.
     pub(super) fn pass_on(&mut self, entry: Entry) {
         let bytes = data::call_len(&entry.args);
         for replica in self.replication.replicas.iter().filter(|replica| replica.gets_stream()) {
@@ -280,7 +286,7 @@ impl Server {
         }
     }
 
-    /// A replica's link ended.
+    /// Removes a replica whose link was closed.
     pub(in crate::server) fn on_replica_closed(&mut self, conn: ConnId) {
         let gone = |replica: &Replica| replica.conn == conn;
         if let Some(at) = self.replication.replicas.iter().position(gone) {
@@ -307,7 +313,7 @@ impl Server {
         }
     }
 
-    /// Once a second: ping the replicas, drop who does not acknowledge, send snapshots.
+    /// Pings the replicas, drops those that timed out, and sends due snapshots. Runs once a second.
     pub(super) fn sink_round(&mut self) {
         let now_s = self.now.seconds();
         let has_replicas = self.replication.replicas.iter().any(Replica::is_attached);
@@ -332,7 +338,8 @@ impl Server {
         self.keep_waiting_replicas();
     }
 
-    /// Without a backlog nothing is counted any more, so the history ends with it.
+    /// Frees the backlog after `repl-backlog-ttl` without replicas. The offset stops growing, so
+    /// the replication ID changes too.
     fn free_backlog_if_alone(&mut self) {
         let after_s = self.config.repl_backlog_ttl_s;
         let replication = &mut self.replication;
@@ -347,7 +354,7 @@ impl Server {
         self.log(Notice::BacklogFreed { after_s });
     }
 
-    /// Something for those who still wait for their snapshot to hear.
+    /// Sends a keepalive newline to the replicas that are waiting for a snapshot.
     fn keep_waiting_replicas(&mut self) {
         let waiting = |replica: &&Replica| matches!(replica.phase, Phase::WaitsForSnapshot { .. });
         let waiting = self.replication.replicas.iter().filter(waiting);
@@ -356,7 +363,7 @@ impl Server {
         }
     }
 
-    /// Asks, if somebody wanted to know.
+    /// Writes REPLCONF GETACK to the replication stream if acknowledgments were requested.
     pub(in crate::server) fn ask_for_acks(&mut self) {
         if std::mem::replace(&mut self.replication.acks, Acks::Known) == Acks::Known {
             return;

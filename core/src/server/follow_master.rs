@@ -1,12 +1,12 @@
 //! The replica's side of replication.
 //!
-//! The rule (Redis 7.0, `replication.c: replicationSetMaster, connectWithMaster,
-//! syncWithMaster, replicationCron`): connect to the master at once, and again after every loss;
-//! ping, say on which port one listens, say what one understands, each with an answer before the
-//! next; ask for the stream from the offset after one's own; apply what comes, and acknowledge
-//! the processed offset every second. A master that says nothing for `repl-timeout` is given up,
-//! in whichever stage, and connected to anew at once; one that refuses is tried in each round.
-//! A former master offers its own history: if the new master shares it, nothing need be copied.
+//! The rule (Redis 7.0, `replication.c: replicationSetMaster, connectWithMaster, syncWithMaster,
+//! replicationCron`): connect to the master immediately, and again after every disconnect. Send
+//! PING, the listening port and the capabilities, waiting for each reply. Request the stream from
+//! the offset after one's own, apply it, and acknowledge the processed offset every second. If the
+//! master is silent for `repl-timeout`, in any phase, drop the link and reconnect immediately; a
+//! refused connection is retried in every cron run. A former master offers its own replication ID:
+//! if the new master shares that history, no full resync is needed.
 
 use super::Refused;
 use super::Server;
@@ -30,7 +30,7 @@ use crate::words::{Addr, ConnId, NodeId};
 use bytes::Bytes;
 
 impl Server {
-    /// Follows a master from now on (`replicationSetMaster`).
+    /// Starts replicating from the master `of` at address `at` (`replicationSetMaster`).
     pub fn follow(&mut self, of: NodeId, at: Addr) {
         let (history, down_since_s) = match &self.replication.source {
             Some(source) if source.phase == LinkPhase::Connected => {
@@ -62,7 +62,7 @@ impl Server {
         self.connect_to_source(|to| Notice::Connects { to });
     }
 
-    /// Follows nobody any more, and begins a history of its own (`replicationUnsetMaster`).
+    /// Stops replicating and starts a new replication history (`replicationUnsetMaster`).
     pub fn stop_replicating(&mut self) {
         if self.replication.source.is_none() {
             return;
@@ -83,7 +83,7 @@ impl Server {
         self.drop_replicas();
     }
 
-    /// Gives the link up for good.
+    /// Closes the link to the current master without reconnecting.
     fn leave_source(&mut self) {
         if self.replication.is_connected() {
             self.log(Notice::MasterLeft);
@@ -99,7 +99,7 @@ impl Server {
         }
     }
 
-    /// `notice` is what the log says of it.
+    /// Connects to the master and logs `notice`.
     fn connect_to_source(&mut self, notice: fn(Addr) -> Notice) {
         let now_s = self.now.seconds();
         if self.replication.source.is_none() {
@@ -127,12 +127,13 @@ impl Server {
         self.out.send(conn, Packet::Replication(Part::Ping));
     }
 
-    /// The link ended. After a loss the next attempt is made at once, otherwise in the next round
-    /// (`replicationHandleMasterDisconnection`, `syncWithMaster`, `readSyncBulkPayload`).
+    /// Handles the end of the master link. An established link or transfer is retried immediately,
+    /// anything else in the next cron run (`replicationHandleMasterDisconnection`,
+    /// `syncWithMaster`, `readSyncBulkPayload`).
     pub(in crate::server) fn on_source_link_closed(&mut self, refused: Refused) {
         let Some(source) = &mut self.replication.source else { return };
         source.conn = None;
-        // The next round connects as if nothing had been refused.
+        // The next cron run connects as if nothing had been denied.
         source.locked_out_s = None;
         let before = std::mem::replace(&mut source.phase, LinkPhase::Connect);
         match (before, source.answer) {
@@ -151,7 +152,7 @@ impl Server {
         }
     }
 
-    /// The stream does not come any more: it is asked for anew at once.
+    /// Records the loss of an established master link and reconnects immediately.
     fn stream_lost(&mut self) {
         let offset = self.replication.offset();
         let Some(source) = &mut self.replication.source else { return };
@@ -162,7 +163,7 @@ impl Server {
         self.connect_to_source(|to| Notice::Reconnects { to });
     }
 
-    /// The master's answers and its stream.
+    /// Handles a message from the master: a handshake reply, a snapshot or part of the stream.
     pub(in crate::server) fn on_source_part(
         &mut self,
         mode: &mut dyn Mode,
@@ -206,7 +207,7 @@ impl Server {
         }
     }
 
-    /// One stage of the handshake after the other.
+    /// Sends the next step of the replication handshake.
     fn go_on_with_handshake(&mut self, conn: ConnId) {
         let port = self.listens_at.port;
         let credentials = self.credentials();
@@ -228,7 +229,7 @@ impl Server {
         self.out.send(conn, Packet::Replication(part));
     }
 
-    /// What this node says to be let in by its master, if it has a password for that.
+    /// Returns the credentials for the master; `None` if `masterauth` is not set.
     pub(super) fn credentials(&self) -> Option<Credentials> {
         let (user, password) = (&self.config.master_user, &self.config.master_auth);
         let user = if user.is_empty() { "default" } else { user };
@@ -236,8 +237,8 @@ impl Server {
         (!password.is_empty()).then(given)
     }
 
-    /// The master refuses something. A wrong password and no right to the stream end the attempt;
-    /// what else a replica tells of itself need not be heard.
+    /// Handles an error reply in the handshake. A denied PING, AUTH or PSYNC ends the attempt; a
+    /// denied REPLCONF is only logged.
     fn on_denied(&mut self, conn: ConnId) {
         let Some(source) = &self.replication.source else { return };
         let has_none = self.config.master_auth.is_empty();
@@ -254,8 +255,8 @@ impl Server {
         self.go_on_with_handshake(conn);
     }
 
-    /// Without the stream, another link is tried at once. A real replica does so thousands of times
-    /// a second; here, it is once in each round.
+    /// Reconnects immediately after a denied PING or PSYNC. A real replica does so thousands of
+    /// times a second; here it happens once per cron run.
     fn on_locked_out(&mut self, gave: Gave) {
         let now_s = self.now.seconds();
         self.wait_for_round(Notice::Denied { gave });
@@ -266,7 +267,7 @@ impl Server {
         }
     }
 
-    /// Nothing comes of this link: another one is tried in the next round.
+    /// Logs `why`, drops the link, and leaves reconnecting to the next cron run.
     fn wait_for_round(&mut self, why: Notice) {
         self.log(why);
         self.drop_source_link();
@@ -335,7 +336,7 @@ impl Server {
         self.acknowledge();
     }
 
-    /// The link follows the stream from now on; whose stream it is.
+    /// Marks the master link as connected and returns the master's ID.
     fn source_connected(&mut self) -> Option<NodeId> {
         if self.replication.master_client.is_none() {
             let (id, since_s) = (self.number_client(), self.now.seconds());
@@ -361,7 +362,7 @@ impl Server {
                 mode.obey(self, args);
                 Reply::Null
             }
-            // Without a cluster, what is published comes with the stream.
+            // Without a cluster, published messages arrive in the replication stream.
             Ok(Command::Server(ServerRow { spec, run: Run::Asks(publish) }))
                 if spec.group == Group::PubSub =>
             {
@@ -369,9 +370,9 @@ impl Server {
                 self.unit.clear();
                 refusal.unwrap_or(Reply::Null)
             }
-            // PING, SELECT, MULTI and EXEC are there only for the sake of the stream.
+            // PING, SELECT, MULTI and EXEC only structure the stream and need no execution.
             Ok(command) if !command.spec().is_write() => Reply::Null,
-            // It changes the libraries of functions.
+            // A FUNCTION subcommand that modifies the libraries.
             Ok(Command::Server(row)) => {
                 let reply = match row.run {
                     Run::Reply(run) => run(self, conn, args).unwrap_or_else(|error| error),
@@ -398,7 +399,7 @@ impl Server {
         self.pass_on(entry);
     }
 
-    /// What the stream asks to be done to the data.
+    /// Applies a write command from the replication stream to the keyspace.
     fn apply_change(&mut self, row: &Row, args: &Args) -> Reply {
         let elements = cost::elements_before(&self.keyspace, &row.spec, args);
         self.slow_log.taken = cost::of_elements(elements);
@@ -423,7 +424,7 @@ impl Server {
         }
     }
 
-    /// Once a second: give up a silent master, try again, acknowledge.
+    /// Reconnects to the master, times out a silent link, or sends an ACK. Runs once a second.
     pub(super) fn source_round(&mut self) {
         let Some(source) = &self.replication.source else { return };
         let silence_s = self.now.seconds().saturating_sub(source.last_io_s);
@@ -440,7 +441,7 @@ impl Server {
         }
     }
 
-    /// The master has been silent for too long: it is connected to anew.
+    /// Drops the master link after `repl-timeout` and reconnects.
     fn give_source_up(&mut self) {
         let Some(source) = &self.replication.source else { return };
         let (of, phase) = (source.of, source.phase);

@@ -1,9 +1,10 @@
-//! What happens to keys, as messages of pub/sub.
+//! Keyspace notifications.
 //!
-//! The rule (Redis 7.0, `notify.c: notifyKeyspaceEvent`): an event of a class that
-//! `notify-keyspace-events` names goes to the channel of its key, with the event as the message,
-//! and to the channel of the event, with the key as the message, as far as the setting says. It is
-//! published at this node only: who wants to hear of all keys of a cluster listens at each master.
+//! The rule (Redis 7.0, `notify.c: notifyKeyspaceEvent`): an event of a class enabled in
+//! `notify-keyspace-events` is published on the key's channel with the event name as the message,
+//! and on the event's channel with the key as the message, if the setting enables them.
+//! Notifications are local to the node: to see all keys of a cluster, a client must subscribe at
+//! every master.
 
 use bytes::Bytes;
 
@@ -13,7 +14,7 @@ use crate::data::{Classes, KeyEvent};
 use crate::port::bus::Publication;
 
 impl Server {
-    /// Tells those who listen.
+    /// Publishes `events` on the enabled keyspace and keyevent channels.
     pub(super) fn publish_events(&mut self, events: Vec<KeyEvent>) {
         let listened = self.config.key_classes();
         for KeyEvent { name, key, .. } in events {

@@ -1,10 +1,10 @@
-//! Who a client is: AUTH, HELLO, and what may be said before a password is given.
+//! Client authentication: AUTH and HELLO.
 //!
-//! The rule (Redis 7.0, `acl.c: authCommand, authRequired`, `networking.c: helloCommand`): whoever
-//! connects is the user `default`, and let in as long as this one has no password (`requirepass`).
-//! Otherwise a client must log in first, as this user or as another one: until then it may say
-//! AUTH, HELLO, QUIT and RESET, and only little at once. Who was let in stays in, whatever becomes
-//! of the password, until it says RESET. Who fails is in ACL LOG.
+//! The rule (Redis 7.0, `acl.c: authCommand, authRequired`, `networking.c: helloCommand`): a new
+//! client is the user `default`, and is authenticated if that user has no password (`requirepass`).
+//! Otherwise it must authenticate first, as any user; until then it may send only AUTH, HELLO, QUIT
+//! and RESET, with tight protocol limits. An authenticated client stays so, even if the password
+//! changes, until RESET. Failures are recorded in ACL LOG.
 
 use bytes::Bytes;
 
@@ -18,7 +18,7 @@ use crate::server::commands::client as client_rows;
 use crate::server::commands::role;
 use crate::words::ConnId;
 
-/// Whether a client gave the password, if one was needed when it came.
+/// Whether a client is authenticated, by a password or because none was required when it connected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Login {
     Done,
@@ -94,7 +94,7 @@ fn hello(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<Reply, Rep
     Ok(role::hello(server, conn))
 }
 
-/// Does what the options of HELLO say, in their order: a mistake does not undo those before it.
+/// Applies the options of HELLO in order. An error does not undo earlier options.
 fn read_options(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<(), Reply> {
     let mut options = args.get(2..).unwrap_or_default();
     while let [option, values @ ..] = options {
@@ -118,13 +118,13 @@ fn read_options(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Result<(),
 }
 
 impl Server {
-    /// Whether a client has to give the password before it may say anything else.
+    /// Whether a client must authenticate before it can run other commands.
     pub(super) fn must_log_in(&self, client: &Client) -> bool {
         client.login == Login::Missing && self.acl.newcomer() == Login::Missing
     }
 
-    /// Lets a client in as a user, if the password is right; the error is the reply. `said` is the
-    /// name of its call.
+    /// Authenticates a client as `user`. `Err` is the error reply; `said` is the command name for
+    /// the ACL log.
     pub(super) fn log_in(
         &mut self,
         conn: ConnId,

@@ -1,7 +1,7 @@
-//! One redis-server, which has never heard of a cluster.
+//! One simulated redis-server, without any cluster logic.
 //!
-//! Clients come in, their calls are checked, run and answered, and what they change goes to
-//! replicas and to the disk. For whatever needs other nodes it asks its `mode`.
+//! The server accepts clients, checks and executes their commands, and propagates writes to
+//! replicas and to disk. Everything that involves other cluster nodes is delegated to its `Mode`.
 //!
 //! | file | concern |
 //! |---|---|
@@ -109,49 +109,50 @@ use slow_log::SlowLog;
 use tracking::Tracking;
 use watch::Watches;
 
-/// Whether a connection ended because nobody listened.
+/// Whether a connection ended because it was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refused {
     Yes,
     No,
 }
 
-/// What a server is made from.
+/// The parameters from which a `Server` is created.
 pub struct Start {
     pub addr: Addr,
     pub seed: u64,
-    /// How often it was started before.
+    /// The number of earlier starts of this node.
     pub incarnation: u32,
     pub config: Config,
     pub profile: Profile,
     pub now: Time,
     pub dice: Dice,
     pub role: Role,
-    /// What it finds on its disk.
+    /// The dataset loaded from disk.
     pub found: Found,
 }
 
-/// One redis-server.
+/// The state of one redis-server process.
 #[derive(Clone, Debug)]
 pub struct Server {
     config: Config,
-    /// The settings with which the next start begins.
+    /// The configuration file: the settings for the next start.
     config_file: Config,
     profile: Profile,
     dice: Dice,
-    /// For keys at random, so that asking for one, or evicting it, changes nothing else.
+    /// The RNG for sampling keys. It is separate, so that RANDOMKEY and eviction do not disturb
+    /// other random choices.
     key_dice: Dice,
     now: Time,
     ticks: u64,
-    /// The ports on which it listens.
+    /// The address and ports on which the server listens.
     listens_at: Addr,
     role: Role,
     process: Process,
     stats: Stats,
     conns: ByConn<Conn>,
-    /// How many connections it ever opened.
+    /// The number of outgoing connections opened so far; the source of connection IDs.
     conns_opened: u32,
-    /// How many clients ever had a number.
+    /// The last client ID that was allocated.
     clients_numbered: u64,
     outbox: Outbox,
     pauses: Pauses,
@@ -159,24 +160,24 @@ pub struct Server {
     watches: Watches,
     pubsub: PubSub,
     tracking: Tracking,
-    /// The clients that see the calls of others, in the order in which they began.
+    /// The MONITOR clients, in the order in which they started monitoring.
     monitors: Vec<ConnId>,
     slow_log: SlowLog,
     acl: Acl,
     latency: Latency,
     scripts: Scripts,
     migrations: Migrations,
-    /// For whom the process does nothing but wait, and for how long at most.
+    /// The connection on which the process is about to block, and the timeout (MIGRATE).
     waits_for: Option<(ConnId, Span)>,
     replication: Replication,
     swap: Option<swap_roles::Swap>,
-    /// What the call that runs has to tell the replicas.
+    /// The writes of the current command that are still to be propagated.
     unit: Vec<Call>,
     keyspace: Keyspace,
     active_expire: ActiveExpire,
     evictions: Evictions,
     disk: Disk,
-    /// What it does because of the input that it handles.
+    /// The effects produced by the current input.
     out: Effects,
 }
 
@@ -228,17 +229,17 @@ impl Server {
         }
     }
 
-    /// An input begins, or ends: the effects are handed in, and out again.
+    /// Swaps the effect buffer with `out`. Call it before and after handling an input.
     pub fn exchange(&mut self, out: &mut Effects) {
         std::mem::swap(&mut self.out, out);
     }
 
-    /// Everything that happens from now on happens at this time.
+    /// Sets the current time for everything that follows.
     pub fn set_now(&mut self, now: Time) {
         self.now = now;
     }
 
-    /// Takes in what concerns clients, its master and its replicas.
+    /// Handles an input on a client, replication or migration connection.
     pub fn handle(&mut self, mode: &mut dyn Mode, input: Input) {
         match input {
             Input::Accepted { conn, from, host, .. } => {
@@ -258,7 +259,7 @@ impl Server {
         }
     }
 
-    /// Its last words before it serves anybody.
+    /// Logs the last startup messages and resumes the configured replication role.
     pub fn announce(&mut self, expected: Expected) {
         let from = if self.config.append_only.is_on() {
             LoadedFrom::AppendOnlyFile
@@ -273,7 +274,7 @@ impl Server {
         own_role::resume_role(self);
     }
 
-    /// What it does ten times a second.
+    /// Runs the periodic tasks, ten times a second (`serverCron`).
     pub fn tick(&mut self) {
         self.ticks += 1;
         self.stats.sample(self.now_ms());
@@ -289,12 +290,13 @@ impl Server {
         }
     }
 
-    /// Whether this tick is the first of ten.
+    /// Whether the once-a-second tasks are due in this cron run.
     pub fn is_new_second(&self) -> bool {
         self.ticks.is_multiple_of(TICKS_PER_SECOND)
     }
 
-    /// What clients wait for, before the process sleeps.
+    /// Serves unblocked clients and flushes replies at the end of an event loop iteration
+    /// (`beforeSleep`).
     pub fn before_sleep(&mut self, mode: &mut dyn Mode) {
         if self.scripts.are_busy() {
             return self.flush_clients();
@@ -323,7 +325,7 @@ impl Server {
         }
     }
 
-    /// The connection of a client, of a replica or of the master ended.
+    /// Handles the end of a client, replica or master connection.
     fn end_link(&mut self, conn: ConnId, refused: Refused) {
         if refused == Refused::No {
             self.stats.count(Stat::Reads);
@@ -358,14 +360,14 @@ impl Server {
         }
     }
 
-    /// Writes a setting; the error says what would have been right.
+    /// Changes a setting and applies it. The error message describes the valid values.
     pub fn configure(&mut self, name: &str, value: &str) -> Result<(), String> {
         self.config.set(name, value)?;
         self.follow_settings();
         Ok(())
     }
 
-    /// What follows at once when settings have changed.
+    /// Applies changed settings to the subsystems that cache them.
     fn follow_settings(&mut self) {
         if self.config.memory_max == 0 {
             self.keyspace.set_weighs(Weighs::WhenAsked);
@@ -375,23 +377,23 @@ impl Server {
         self.replication.resize_backlog(&mut self.config.repl_backlog_bytes);
     }
 
-    /// A name for a connection that is about to be opened.
+    /// Allocates the ID for a new outgoing connection.
     pub fn next_conn(&mut self) -> ConnId {
         self.conns_opened += 1;
         ConnId(self.conns_opened)
     }
 }
 
-/// Whether a start looks for data that somebody left.
+/// Whether a starting server expects data from an earlier run on its disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Expected {
     Data,
     Nothing,
 }
 
-/// What whoever knows its part in a cluster may ask and tell.
+/// The interface for the server's `Mode`.
 impl Server {
-    /// Whether a script keeps it from all else.
+    /// Whether a busy script is blocking the server.
     pub fn is_busy(&self) -> bool {
         self.scripts.are_busy()
     }
@@ -420,18 +422,17 @@ impl Server {
         &self.config
     }
 
-    /// The settings with which the next start begins: those of this start, or what CONFIG REWRITE
-    /// wrote.
+    /// The settings for the next start: those of this start, or those saved by CONFIG REWRITE.
     pub fn config_file(&self) -> &Config {
         &self.config_file
     }
 
-    /// The rules that it follows.
+    /// The profile of the simulated server version.
     pub fn profile(&self) -> &Profile {
         &self.profile
     }
 
-    /// The name of this run of its process.
+    /// The run ID of this process.
     pub fn run_id(&self) -> NodeId {
         self.process.run_id()
     }
@@ -448,12 +449,12 @@ impl Server {
         &self.replication
     }
 
-    /// How many commands its process has run, or its counters have counted since they were reset.
+    /// The number of commands processed since the start or CONFIG RESETSTAT.
     pub fn commands_processed(&self) -> u64 {
         self.stats.of(Stat::Commands)
     }
 
-    /// It is a master from now on, or a replica.
+    /// Sets the server's role: master or replica.
     pub fn set_role(&mut self, role: Role) {
         self.role = role;
     }
@@ -462,7 +463,8 @@ impl Server {
         self.role == Role::Replica
     }
 
-    /// Whether nobody waits for anything here, and nobody looks at it.
+    /// Whether the server is quiescent: no pause, blocked client, monitor, tracking client, pending
+    /// output, blocking MIGRATE or busy script.
     pub fn is_calm(&self) -> bool {
         !self.pauses.any()
             && self.blocked.is_empty()

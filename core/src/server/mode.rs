@@ -1,7 +1,7 @@
-//! What a server asks of whoever knows its part in a cluster.
+//! The hooks through which a server delegates to its cluster or Sentinel logic.
 //!
-//! A redis-server knows clients, keys, a master and replicas. Whether other servers exist with
-//! which it shares the keys is somebody else's concern, of whom it asks these few questions.
+//! A redis-server handles clients, keys, its master and its replicas. Everything that concerns
+//! other servers sharing the keyspace is behind the `Mode` trait.
 
 use bytes::Bytes;
 
@@ -13,22 +13,23 @@ use crate::data::{Reply, Spec, unknown_command};
 use crate::port::bus::Publication;
 use crate::words::ConnId;
 
-/// What commands about a cluster answer where there is none.
+/// The error of cluster commands when cluster support is disabled.
 pub const NO_CLUSTER: &str = "ERR This instance has cluster support disabled";
 
-/// How far a message of pub/sub goes.
+/// The scope of a pub/sub message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reach {
-    /// To the listeners at all nodes.
+    /// Subscribers on all nodes (PUBLISH).
     Everybody,
-    /// To those of this node's shard.
+    /// Subscribers on the nodes of this shard (SPUBLISH).
     Shard,
 }
 
-/// The answers that stand here are those of a server that knows no other one.
+/// The behavior that depends on how a server runs: cluster, Sentinel or standalone. The default
+/// methods are those of a standalone server.
 pub trait Mode {
-    /// Why a command is not answered here, if it is not: for its own keys, or for those of all
-    /// calls that EXEC would run.
+    /// Returns the redirection or cluster error if this node cannot serve `calls`: the command
+    /// itself or, for EXEC, all queued commands.
     fn redirect(
         &self,
         _server: &Server,
@@ -39,7 +40,8 @@ pub trait Mode {
         None
     }
 
-    /// Why a client that waits for a key cannot get it here any more, if so.
+    /// Returns the redirection or cluster error for a client that is blocked on a key this node no
+    /// longer serves.
     fn turns_away(
         &self,
         _server: &Server,
@@ -50,23 +52,24 @@ pub trait Mode {
         None
     }
 
-    /// The commands that this version has, and others lack.
+    /// Returns the commands that this version adds or overrides.
     fn additions(&self) -> Additions;
 
-    /// Whether the tables of the server count for the command of this name.
+    /// Whether the command with this name is looked up in the server's command tables.
     fn keeps(&self, _command: &[u8]) -> bool {
         true
     }
 
-    /// The command that a call names, where these tables do not count; the error is the reply.
+    /// Looks up a command for which `keeps` is false. `Err` is the error reply.
     fn find(&self, args: &[Bytes]) -> Result<&'static Spec, Reply> {
         Err(unknown_command(args))
     }
 
-    /// Its own commands, such as the subcommands of CLUSTER.
+    /// Returns the mode's own commands, such as the subcommands of CLUSTER.
     fn commands(&self) -> Vec<&'static Spec>;
 
-    /// Runs one of them. If the client has to wait, the reply is nobody's.
+    /// Executes one of the mode's own commands. If the command blocks the client, the returned
+    /// reply is discarded.
     fn run(
         &mut self,
         server: &mut Server,
@@ -75,24 +78,24 @@ pub trait Mode {
         args: &[Bytes],
     ) -> Reply;
 
-    /// The stream of this server's master has a command that is none of data.
+    /// Applies a command from the master's replication stream that is not a data or server command.
     fn obey(&mut self, _server: &mut Server, _args: &[Bytes]) {}
 
-    /// A node that takes slots of this one has said something.
+    /// Handles an event on the connection to the target of an atomic slot migration.
     fn hear_taker(&mut self, _server: &mut Server, _conn: ConnId, _heard: Heard) {}
 
-    /// What DEBUG does to the bus; `None` if these words mean nothing there.
+    /// Executes a DEBUG subcommand for the cluster bus; `None` if `args` names none.
     fn debug(&mut self, _server: &mut Server, _client: ConnId, _args: &[Bytes]) -> Option<Reply> {
         None
     }
 
-    /// Tells others what was published here.
+    /// Forwards a locally published message to other nodes.
     fn publish(&mut self, _server: &mut Server, _said: Publication, _reach: Reach) {}
 
-    /// The settings of the server have changed.
+    /// Applies the server's changed settings.
     fn follow_settings(&mut self, _server: &mut Server) {}
 
-    /// How many connections with other nodes there are, or will be.
+    /// Returns the number of connections with other nodes, open or expected.
     fn links(&self) -> u64 {
         0
     }

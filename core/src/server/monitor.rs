@@ -1,11 +1,10 @@
-//! Monitors: clients that see the calls of all others.
+//! MONITOR: clients that receive a feed of all executed commands.
 //!
 //! The rule (Redis 7.0, `replication.c: monitorCommand, replicationFeedMonitors`, `server.c:
-//! call`): a call is shown after it ran and was answered, with the time, the database, the address
-//! of the client and all arguments; administrative calls are not shown, nor what was refused or
-//! only queued. A replica shows what it runs of its master's stream, too. A password is shown as
-//! redacted. A monitor counts as a replica that reads no keys; whoever is one already is not
-//! answered.
+//! call`): a command is shown after it has run and been answered, with the time, database, client
+//! address and all arguments. Admin commands are not shown, nor are rejected or merely queued ones.
+//! A replica also shows the commands of its master's stream. Passwords are redacted. A monitor
+//! counts as a replica and may not access keys; a repeated MONITOR gets no reply.
 
 use bytes::Bytes;
 
@@ -28,7 +27,7 @@ pub(super) fn monitor(server: &mut Server, conn: ConnId, _: &[Bytes]) -> Done {
 }
 
 impl Server {
-    /// Shows a call that ran to the monitors: one of a client, or of the master's stream.
+    /// Sends an executed command, from a client or the master, to the monitors.
     pub(super) fn show_call(&mut self, conn: ConnId, spec: &Spec, args: &[Bytes]) {
         let hidden = |flags| spec.flags.contains(flags);
         if self.monitors.is_empty() || hidden(Flags::ADMIN) || hidden(Flags::SKIP_MONITOR) {
@@ -39,14 +38,14 @@ impl Server {
         }
     }
 
-    /// Shows a call that runs a script, before what the script calls.
+    /// Sends a command that starts a script to the monitors, ahead of the script's own commands.
     pub(super) fn show_call_of_script(&mut self, conn: ConnId, args: &[Bytes]) {
         if let Some((from, _)) = self.caller(conn) {
             self.tell_monitors(&from, &Spec::BLANK, args);
         }
     }
 
-    /// Shows a call that a script made.
+    /// Sends a command issued by a script to the monitors.
     pub(super) fn show_call_from_script(&mut self, spec: &Spec, args: &[Bytes]) {
         let hidden = |flags| spec.flags.contains(flags);
         if !hidden(Flags::ADMIN) && !hidden(Flags::SKIP_MONITOR) {

@@ -1,4 +1,4 @@
-//! One MIGRATE on its way: rules 3 to 5.
+//! The execution of MIGRATE: connecting, sending keys and reading replies (rules 3 to 5).
 
 use super::connection::Conn;
 use super::migrate::ROWS;
@@ -14,7 +14,7 @@ use crate::words::{ConnId, Span, slot_of_key};
 use bytes::{Bytes, BytesMut};
 
 impl Server {
-    /// Whether a key is here to be moved; an expired one is deleted. The question counts.
+    /// Whether a key exists, deleting it if it has expired. Counts as a keyspace hit or miss.
     pub(super) fn has_key(&mut self, key: &Bytes) -> bool {
         let is_here = self.dump(key).is_some();
         self.stats.count(if is_here { Stat::Hits } else { Stat::Misses });
@@ -32,7 +32,7 @@ impl Server {
         }
     }
 
-    /// Rule 3, for the first of the queue.
+    /// Starts the first queued migration, reusing or opening a connection (rule 3).
     pub(super) fn begin_migration(&mut self, mode: &mut dyn Mode) {
         let now_s = self.now.seconds();
         let Some(migration) = self.migrations.queue.front_mut() else { return };
@@ -51,7 +51,7 @@ impl Server {
         self.wait_for(conn, timeout);
     }
 
-    /// Sends all calls at once.
+    /// Sends AUTH, SELECT and all RESTORE-ASKING commands in one pipeline.
     pub(in crate::server) fn send_keys(&mut self, mode: &mut dyn Mode, conn: ConnId) {
         let Some(mut migration) = self.migrations.queue.pop_front() else { return };
         let Migration { order, keys, .. } = &mut migration;
@@ -83,7 +83,7 @@ impl Server {
         self.wait_or_finish(mode, conn);
     }
 
-    /// The call that makes a key at the target; nothing for a key that has expired meanwhile.
+    /// Builds the RESTORE-ASKING command for a key; `None` if the key has expired meanwhile.
     fn restore_call(&mut self, key: &Bytes, replace: Replace) -> Option<Vec<Bytes>> {
         let expiry_ms = self.keyspace.expiry(key).map(|expiry| expiry.millis());
         let left_ms = expiry_ms.map(|expiry_ms| expiry_ms - self.now_ms() as i64);
@@ -101,7 +101,7 @@ impl Server {
         Some(call)
     }
 
-    /// Bytes of the target: rule 4.
+    /// Handles reply bytes from the MIGRATE target (rule 4).
     pub(in crate::server) fn on_target_bytes(
         &mut self,
         mode: &mut dyn Mode,
@@ -138,7 +138,7 @@ impl Server {
         }
     }
 
-    /// The target's connection ended, or was never made: rule 5.
+    /// Handles a closed or refused connection to the target, retrying once (rule 5).
     pub(in crate::server) fn on_target_lost(
         &mut self,
         mode: &mut dyn Mode,
@@ -156,8 +156,8 @@ impl Server {
         self.break_migration(mode, broken);
     }
 
-    /// The target let the timeout pass: for the answer, or for the connection, which has as long
-    /// once more to come about.
+    /// Handles a timeout on the target's connection. A connect timeout is followed by one more
+    /// timeout for writing.
     pub(in crate::server) fn on_target_silent(&mut self, mode: &mut dyn Mode, conn: ConnId) {
         let broken = match self.migrations.queue.front_mut() {
             Some(Migration { stage: stage @ Stage::Connecting, order, .. }) => {
@@ -172,7 +172,7 @@ impl Server {
         self.break_migration(mode, broken);
     }
 
-    /// The process shall do nothing but wait for this connection, at most so long.
+    /// Blocks the whole process on `conn` for at most `span`.
     fn wait_for(&mut self, conn: ConnId, span: Span) {
         self.waits_for = Some((conn, span));
     }
@@ -198,7 +198,7 @@ impl Server {
         self.end_migration(mode, Reply::error(reply), Some(why));
     }
 
-    /// Deletes what was taken, answers, and lets the next one begin.
+    /// Deletes the migrated keys, starts the next queued migration, and replies to the client.
     fn end_migration(
         &mut self,
         mode: &mut dyn Mode,
@@ -238,7 +238,7 @@ impl Server {
         self.finish_call(mode, client, &reply);
     }
 
-    /// Closes connections to targets that were not used for a while.
+    /// Closes the cached MIGRATE connections that have been idle for too long.
     pub(in crate::server) fn close_unused_targets(&mut self) {
         for conn in self.migrations.targets.unused(self.now.seconds()) {
             self.close_target(conn);

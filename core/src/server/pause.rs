@@ -1,31 +1,30 @@
-//! The pause of clients: calls wait, so that nothing changes until somebody is ready.
+//! Client pause: postpones commands so that the dataset does not change.
 //!
-//! The problem: a master that hands over to a replica must not take a write that the replica does
-//! not get any more. To refuse writes would show every client an error; to make them wait shows
-//! them nothing but a delay.
+//! The problem: a master that hands over to a replica must not accept a write that the replica will
+//! not receive. Rejecting writes would show every client an error; postponing them shows only a
+//! delay.
 //!
 //! The rule (Redis 7.0, `networking.c: pauseClients, updateClientPauseTypeAndEndTime,
 //! checkClientPauseTimeoutAndReturnIfPaused`, `server.c: processCommand`):
-//! 1. A pause holds all calls, or only those that may write. Each purpose has one pause of its own;
-//!    a second one for the same purpose makes it stricter and longer, never less.
-//! 2. The strictest pause counts. When the strictest becomes less strict, everybody who waits is
-//!    woken, and whose call is still held waits again, behind the others.
-//! 3. Whether the time is over is looked at by the timer (and wherever a key might expire), so a
-//!    pause ends up to a tick late. It is over when the clock is past its end.
-//! 4. While any pause lasts, a master deletes no key because its time is over: the DEL would be a
-//!    write.
+//! 1. A pause applies to all commands, or only to those that may write. Each purpose has its own
+//!    pause; a second one for the same purpose can only make it stricter or longer.
+//! 2. The strictest pause applies. When it becomes less strict, all postponed clients are
+//!    unblocked, and those whose command is still paused queue up again.
+//! 3. The deadline is checked in the cron (and wherever a key might expire), so a pause can end up
+//!    to one cron period late. It ends once the clock is past the deadline.
+//! 4. During any pause a master does not delete expired keys, because the DEL would be a write.
 
 use super::Server;
 use crate::words::ConnId;
 
-/// What a pause holds; the stricter is the greater.
+/// Which commands a client pause postpones. Stricter kinds compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
     Writes,
     All,
 }
 
-/// Who wants clients to pause.
+/// The reason for a client pause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {
     /// CLIENT PAUSE.
@@ -34,7 +33,7 @@ pub enum Purpose {
     Failover,
     /// A SHUTDOWN that waits for replicas.
     Shutdown,
-    /// Slots that another node takes.
+    /// An atomic slot migration to another node.
     Slots,
 }
 
@@ -46,23 +45,23 @@ struct Pause {
     until_ms: u64,
 }
 
-/// The pauses of a node, and who waits for their end.
+/// The active client pauses of a node, and the clients they postponed.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Pauses {
     by_purpose: [Option<Pause>; PURPOSES],
-    /// The strictest kind, and the latest end among those of this kind.
+    /// The strictest kind, with the latest deadline among the pauses of that kind.
     strictest: Option<Pause>,
-    /// In the order in which they came.
+    /// The postponed clients, in arrival order.
     postponed: Vec<ConnId>,
 }
 
 impl Pauses {
-    /// Whether any pause lasts.
+    /// Whether any pause is active.
     pub(super) fn any(&self) -> bool {
         self.strictest.is_some()
     }
 
-    /// Whether a call waits that is held by pauses of this kind.
+    /// Whether a pause at least as strict as `held_by` is active.
     pub(super) fn holds(&self, held_by: Kind) -> bool {
         self.strictest.is_some_and(|pause| pause.kind >= held_by)
     }
@@ -83,7 +82,8 @@ impl Pauses {
         }));
     }
 
-    /// Rules 1 and 2; who is woken.
+    /// Drops expired pauses and recomputes the strictest (rules 1 and 2). Returns the clients to
+    /// unblock.
     fn update(&mut self, now_ms: u64) -> Vec<ConnId> {
         for place in &mut self.by_purpose {
             place.take_if(|pause| pause.until_ms < now_ms);
@@ -99,21 +99,21 @@ impl Pauses {
 }
 
 impl Server {
-    /// Holds calls of this kind, and those that the purpose held before, until this time or until
-    /// the time that the purpose named before, whichever is later.
+    /// Pauses clients until `until_ms`. If `purpose` already has a pause, the stricter kind and the
+    /// later deadline apply.
     pub fn pause_clients(&mut self, purpose: Purpose, kind: Kind, until_ms: u64) {
         self.pauses.begin(purpose, Pause { kind, until_ms });
         self.update_pauses();
     }
 
-    /// A purpose needs no pause any more. Held calls run before the node sleeps.
+    /// Ends the pause for `purpose`. Postponed commands run in `before_sleep`.
     pub fn unpause_clients(&mut self, purpose: Purpose) {
         if self.pauses.by_purpose[purpose as usize].take().is_some() {
             self.update_pauses();
         }
     }
 
-    /// Whether clients are paused, after the question whether the time is over.
+    /// Ends expired pauses, then returns whether clients are still paused.
     pub fn check_pause(&mut self) -> bool {
         let now_ms = self.now_ms();
         if self.pauses.strictest.is_some_and(|pause| pause.until_ms < now_ms) {
@@ -122,7 +122,8 @@ impl Server {
         self.pauses.any()
     }
 
-    /// Whether writes are held back so that the offset of the stream can be reached.
+    /// Whether clients are paused for a manual failover, during which the replication offset must
+    /// not advance.
     pub(super) fn stands_still(&mut self) -> bool {
         self.pauses.by_purpose[Purpose::Failover as usize].is_some() && self.check_pause()
     }

@@ -1,32 +1,30 @@
-//! What is on the disk: which keys a process that starts again will find.
+//! Persistence: the AOF and RDB contents that a restarted process loads.
 //!
-//! The problem: after a failure the question is what was kept, and the answer depends on settings
-//! and on whether the process or the machine ended. The idea: the disk holds three values, which
-//! cost nothing to copy: the keys as the append-only file has them, the same as far as it was
-//! forced to the disk, and the last snapshot (RDB file). The file has the keys that the memory has,
-//! until keys go away of which it is not told; from then on it is a value of its own, on which each
-//! write is done as well.
+//! The problem: what survives a failure depends on the settings and on whether the process or the
+//! machine died. The idea: the disk holds three keyspaces, which are cheap to copy: the contents of
+//! the append-only file (AOF), its fsynced part, and the last snapshot (RDB file). The AOF equals
+//! the in-memory keyspace until keys are dropped without being logged; from then on it is a
+//! separate keyspace to which every write is applied as well.
 //!
 //! The rule (Redis 7.0, `aof.c: flushAppendOnlyFile`, `rdb.c: rdbSaveInfoAuxFields`, `server.c:
 //! serverCron, loadDataFromDisk, prepareForShutdown, finishShutdown`, `replication.c:
 //! readSyncBulkPayload`):
-//! 1. With `appendonly yes` a start reads the append-only file, and only that. Each write is handed
-//!    to the kernel before it is answered, so the end of a process loses nothing; the end of a
-//!    machine loses what was not forced to the disk: with `appendfsync everysec` up to a second,
-//!    with `no` up to half a minute, with `always` nothing.
-//!    A file that is not written any more stays as it is. Nobody tells it of keys that go away with
-//!    their slot, or when a replica is reset: after a start they are there again. A full resync
-//!    writes the file anew.
-//! 2. Otherwise it reads the last snapshot, if there is one. A snapshot is made by SAVE, BGSAVE, a
-//!    save point (so many changes in so many seconds), and SHUTDOWN if there are save points.
-//! 3. A snapshot knows its place in the history if there was a backlog. A replica that starts with
-//!    one goes on from there; a master begins a new history, and keeps that one as the second. What
-//!    a replica receives in a full resync replaces its last snapshot.
-//! 4. SHUTDOWN waits until the replicas have everything, at most `shutdown-timeout`; writes wait
-//!    meanwhile.
+//! 1. With `appendonly yes`, a start loads only the AOF. Each write reaches the kernel before its
+//!    reply, so a process crash loses nothing. A machine crash loses what was not fsynced: up to a
+//!    second with `appendfsync everysec`, up to 30 seconds with `no`, nothing with `always`. An AOF
+//!    that is no longer written stays unchanged. Keys dropped with their slot, or by resetting a
+//!    replica, are not logged, so they reappear after a restart. A full resync rewrites the AOF.
+//! 2. Otherwise a start loads the last snapshot, if there is one. Snapshots are made by SAVE,
+//!    BGSAVE, a save point (a number of changes within a number of seconds), and by SHUTDOWN if
+//!    there are save points.
+//! 3. A snapshot records its replication ID and offset if there was a backlog. A replica that
+//!    starts from it resumes there; a master starts a new history and keeps the old ID as its
+//!    secondary ID. The snapshot that a replica receives in a full resync replaces its last one.
+//! 4. SHUTDOWN pauses writes and waits for the replicas to catch up, for at most
+//!    `shutdown-timeout`.
 //!
-//! How we differ: files are not written in a format, saving and loading take no time and do not
-//! fail; the kernel writes back every 30 seconds to the moment.
+//! How we differ: there is no file format; saving and loading take no time and never fail; the
+//! kernel writes back exactly every 30 seconds.
 
 use bytes::Bytes;
 
@@ -42,35 +40,40 @@ use crate::port::notice::Notice;
 use crate::port::stream::ReplId;
 use crate::words::{ConnId, Slot};
 
-/// How often the append-only file is forced to the disk.
+/// The `appendfsync` policy: when the append-only file is synced to disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fsync {
+    /// `everysec`: once a second.
     EverySecond,
+    /// `always`: before each write is answered.
     Always,
+    /// `no`: only when the kernel writes back, every 30 seconds.
     Never,
 }
 
-/// How a process ended.
+/// The kind of failure that ended a process, which decides what survives on disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {
-    /// The process: what it handed to the kernel is there.
+    /// Only the process ended: everything written to the kernel survives.
     Process,
-    /// The machine: what was forced to the disk is there.
+    /// The machine failed: only fsynced data survives.
     Machine,
 }
 
-/// The keys that a start finds, and their place in a history if it is known.
+/// The dataset that a starting server loads from disk.
 #[derive(Clone, Debug, Default)]
 pub struct Found {
+    /// The loaded keys.
     pub keyspace: Keyspace,
+    /// The replication ID and offset recorded in the snapshot, if any.
     pub history: Option<(ReplId, u64)>,
 }
 
-/// The disk of one node.
+/// The AOF and RDB state of one node.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Disk {
     snapshot: Option<Found>,
-    /// What the append-only file has, once that is something else than the memory.
+    /// The contents of the AOF, once they differ from the in-memory keyspace.
     appended: Option<Keyspace>,
     forced: Keyspace,
     forced_at_s: u64,
@@ -80,14 +83,14 @@ pub(super) struct Disk {
     closing: Option<Closing>,
 }
 
-/// A SHUTDOWN that waits for replicas.
+/// A SHUTDOWN that is waiting for replicas to catch up.
 #[derive(Clone, Copy, Debug)]
 struct Closing {
     until_ms: u64,
     save: Save,
 }
 
-/// Whether a SHUTDOWN makes a snapshot.
+/// Whether a SHUTDOWN saves a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Save {
     IfThereArePoints,
@@ -113,7 +116,7 @@ impl Disk {
     }
 }
 
-/// The text of `save`, if it is pairs of numbers.
+/// Validates and normalizes the `save` setting, which must be pairs of numbers.
 pub(super) fn check_save_points(text: &str) -> Result<String, &'static str> {
     let words: Vec<&str> = text.split_ascii_whitespace().collect();
     let is_number = |(place, word): (usize, &&str)| {
@@ -127,7 +130,7 @@ pub(super) fn check_save_points(text: &str) -> Result<String, &'static str> {
 }
 
 impl Server {
-    /// What a start after this end finds.
+    /// Returns the dataset that a restart after a failure of kind `end` would load.
     pub fn on_disk(&self, end: End) -> Found {
         if !self.config_file.append_only.is_on() {
             return self.disk.snapshot.clone().unwrap_or_default();
@@ -138,19 +141,20 @@ impl Server {
         Found { keyspace: keyspace.clone(), history: None }
     }
 
-    /// What the append-only file has.
+    /// Returns the contents of the AOF.
     pub(super) fn appended(&self) -> &Keyspace {
         self.disk.appended.as_ref().unwrap_or(&self.keyspace)
     }
 
-    /// Keys are about to go away, and the append-only file will not be told.
+    /// Detaches the AOF from the keyspace. Call it before dropping keys without logging their
+    /// deletion.
     pub(super) fn leave_in_file(&mut self) {
         if self.config.append_only.is_on() && self.disk.appended.is_none() {
             self.disk.appended = Some(self.keyspace.clone());
         }
     }
 
-    /// All keys go away.
+    /// Drops all keys without logging or propagating it.
     pub fn drop_all_keys(&mut self) {
         self.leave_in_file();
         let before = self.keyspace.clone();
@@ -158,8 +162,7 @@ impl Server {
         self.touch_all_keys(&before);
     }
 
-    /// The keys of slots go away. In Redis 7.0 nobody is told of it: no replica, no client that
-    /// watches such a key, no file.
+    /// Drops the keys of `slots`. In Redis 7.0 this bypasses replicas, WATCH and the AOF.
     pub fn drop_slots(&mut self, slots: &[Slot]) {
         if slots.is_empty() {
             return;
@@ -177,7 +180,7 @@ impl Server {
         }
     }
 
-    /// Calls that changed keys go into the append-only file.
+    /// Applies write commands to the AOF, if it is detached from the keyspace.
     pub(super) fn append<'a>(&mut self, calls: impl IntoIterator<Item = &'a [Bytes]>) {
         let Some(file) = &mut self.disk.appended else { return };
         let mut context = Context::new(self.now, Role::Applying);
@@ -186,12 +189,12 @@ impl Server {
         }
     }
 
-    /// The append-only file is written anew.
+    /// Rewrites the AOF from the in-memory keyspace.
     pub(super) fn rewrite_file(&mut self) {
         self.disk.appended = None;
     }
 
-    /// Once a second: what is forced to the disk, and the save points.
+    /// Completes a pending SHUTDOWN and, once a second, fsyncs the AOF and checks the save points.
     pub(super) fn persist(&mut self) {
         self.close_if_ready();
         if !self.is_new_second() {
@@ -218,7 +221,7 @@ impl Server {
         }
     }
 
-    /// How many changes there were since the last snapshot.
+    /// Returns the number of changes since the last snapshot.
     pub(super) fn unsaved(&self) -> u64 {
         self.stats.changes() - self.disk.changes_saved
     }
@@ -229,12 +232,12 @@ impl Server {
         self.log(Notice::SaveDone);
     }
 
-    /// The keys of the last snapshot.
+    /// Returns the keys of the last snapshot.
     pub(super) fn snapshot_keys(&self) -> Keyspace {
         self.disk.snapshot.as_ref().map_or_else(Keyspace::new, |found| found.keyspace.clone())
     }
 
-    /// Rule 3.
+    /// Saves a snapshot, with the replication ID and offset if there is a backlog (rule 3).
     pub(super) fn make_snapshot(&mut self) {
         let replication = &self.replication;
         let place = (replication.replid, replication.offset);
@@ -245,7 +248,7 @@ impl Server {
         self.disk.saves += 1;
     }
 
-    /// Rule 3: what the master has sent is in the memory, and in the file of the last snapshot.
+    /// Stores the dataset just received from the master as the last snapshot (rule 3).
     pub(super) fn keep_received_snapshot(&mut self) {
         let history = Some((self.replication.replid, self.replication.offset));
         self.disk.snapshot = Some(Found { keyspace: self.keyspace.clone(), history });
@@ -267,7 +270,7 @@ impl Server {
         self.out.push(Effect::Exit);
     }
 
-    /// How far the replicas are with whom this node ends.
+    /// Logs the lagging replicas and the number of replicas in sync at shutdown.
     fn tell_of_replicas(&mut self) {
         let end = self.replication.offset;
         let lagging = self.replication.attached(self.now.seconds()).filter(|one| one.acked != end);
@@ -282,7 +285,8 @@ impl Server {
         }
     }
 
-    /// Rule 4.
+    /// Completes a pending SHUTDOWN once all replicas have caught up or the timeout has passed
+    /// (rule 4).
     fn close_if_ready(&mut self) {
         let Some(Closing { until_ms, save }) = self.disk.closing else { return };
         let (ready, all) = self.replication.ready_to_close();

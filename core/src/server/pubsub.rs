@@ -1,22 +1,20 @@
-//! Pub/sub: who listens to which channel, and how a message gets to all of them.
+//! Pub/sub: subscriptions and message delivery.
 //!
-//! The problem: a client listens at the node that it is connected to, and the message may be
-//! published at any other. The idea: every node tells every other one of every message, and each
-//! delivers to its own clients. That costs more the more nodes there are, so there are *shard
-//! channels* as well: they have a slot as keys do, are served by that slot's shard only, and their
-//! messages stay within it.
+//! The problem: a client subscribes at the node it is connected to, but a message may be published
+//! at any node. The idea: every node broadcasts every message, and each delivers it to its own
+//! clients. That cost grows with the number of nodes, so there are also *shard channels*: they hash
+//! to a slot like keys, only that slot's shard serves them, and their messages stay within it.
 //!
 //! The rule (Redis 7.0, `pubsub.c: pubsubSubscribeChannel, pubsubPublishMessageInternal,
 //! pubsubUnsubscribeAllChannels`, `cluster.c: clusterPropagatePublish, removeChannelsInSlot`): a
-//! message is delivered here first, to those who named the channel, then to those whose pattern
-//! matches it, and only then told to others, on the links that this node opened; the reply counts
-//! local listeners alone. What a listener hears is a push in RESP3 and an array in RESP2, and comes
-//! even if it wants no replies. Nothing is kept: who is not connected misses it. When a slot leaves
-//! the shard, whoever listened to one of its channels is unsubscribed and told so.
+//! message is delivered locally first, to channel subscribers and then to matching pattern
+//! subscribers, and only then sent to other nodes over this node's outbound links. The reply counts
+//! only local receivers. A message is a push in RESP3 and an array in RESP2, and is delivered
+//! regardless of CLIENT REPLY. Nothing is stored: a disconnected client misses it. When a slot
+//! leaves the shard, the subscribers of its channels are unsubscribed and notified.
 //!
-//! How we differ: where Redis goes by the order of a hash table (patterns at delivery, channels in
-//! PUBSUB CHANNELS, what an UNSUBSCRIBE without names ends), names are sorted here, or come in the
-//! order in which they were subscribed to.
+//! How we differ: where Redis uses hash table order (patterns at delivery, channels in PUBSUB
+//! CHANNELS, UNSUBSCRIBE without arguments), names are sorted or in subscription order.
 
 use std::collections::BTreeMap;
 
@@ -29,7 +27,7 @@ use crate::port::bus::Publication;
 use crate::port::fact::Fact;
 use crate::words::{ConnId, Slot, SlotSet, slot_of_key};
 
-/// The three ways to listen.
+/// The kind of a subscription: channel, pattern or shard channel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Channel,
@@ -38,7 +36,7 @@ pub(super) enum Kind {
 }
 
 impl Kind {
-    /// What is put before `subscribe`, `unsubscribe` and `message`.
+    /// Returns the prefix of `subscribe`, `unsubscribe` and `message` for this kind.
     const fn prefix(self) -> &'static str {
         match self {
             Kind::Channel => "",
@@ -48,32 +46,32 @@ impl Kind {
     }
 }
 
-/// The listeners of a node.
+/// The subscriptions of a node, indexed by name and by client.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PubSub {
-    /// By kind and name, in the order in which they came.
+    /// The subscribers by kind and name, in subscription order.
     listeners: [BTreeMap<Bytes, Vec<ConnId>>; 3],
-    /// By client and kind; in the order in which it subscribed.
+    /// The subscribed names by client and kind, in subscription order.
     names: BTreeMap<ConnId, [Vec<Bytes>; 3]>,
 }
 
 impl PubSub {
-    /// Whether a client listens to anything.
+    /// Whether a client has any subscription.
     pub(super) fn listens(&self, conn: ConnId) -> bool {
         self.names.contains_key(&conn)
     }
 
-    /// How many listen to a name.
+    /// Returns the number of subscribers of a channel or pattern.
     pub(super) fn count(&self, kind: Kind, name: &[u8]) -> usize {
         self.listeners[kind as usize].get(name).map_or(0, Vec::len)
     }
 
-    /// All names that somebody listens to.
+    /// Iterates over the names that have at least one subscriber.
     pub(super) fn active(&self, kind: Kind) -> impl ExactSizeIterator<Item = &Bytes> {
         self.listeners[kind as usize].keys()
     }
 
-    /// How many subscriptions of a kind a client has.
+    /// Returns the number of a client's subscriptions of one kind.
     pub(super) fn own(&self, conn: ConnId, kind: Kind) -> usize {
         self.names.get(&conn).map_or(0, |names| names[kind as usize].len())
     }
@@ -101,12 +99,12 @@ impl PubSub {
         }
     }
 
-    /// The names of a kind that a client listens to.
+    /// Returns the names of one kind to which a client is subscribed.
     pub(super) fn names_of(&self, conn: ConnId, kind: Kind) -> Vec<Bytes> {
         self.names.get(&conn).map_or_else(Vec::new, |names| names[kind as usize].clone())
     }
 
-    /// Ends all subscriptions of a client, silently.
+    /// Removes all subscriptions of a client without notifying it.
     pub(super) fn forget(&mut self, conn: ConnId) {
         for kind in [Kind::Channel, Kind::Pattern, Kind::Shard] {
             for name in self.names_of(conn, kind) {
@@ -115,7 +113,7 @@ impl PubSub {
         }
     }
 
-    /// Who hears a message, and what; in the order in which it is delivered.
+    /// Returns the receivers of a publication, each with its message, in delivery order.
     fn audience(&self, kind: Kind, said: &Publication) -> Vec<(ConnId, Reply)> {
         let (channel, message) = (&said.channel, &said.message);
         let own = self.listeners[kind as usize].get(channel).into_iter().flatten();
@@ -147,19 +145,20 @@ fn push<const N: usize>(parts: [Reply; N]) -> Reply {
 }
 
 impl Server {
-    /// A client listens from now on; it is told so.
+    /// Subscribes a client and sends the confirmation.
     pub(super) fn subscribe(&mut self, conn: ConnId, kind: Kind, name: &Bytes) {
         self.pubsub.subscribe(conn, kind, name);
         self.confirm(conn, kind, "subscribe", bulk(name));
     }
 
-    /// A client listens no more; it is told so, even if it never did.
+    /// Unsubscribes a client and sends the confirmation, even if it was not subscribed.
     pub(super) fn unsubscribe(&mut self, conn: ConnId, kind: Kind, name: &Bytes) {
         self.pubsub.unsubscribe(conn, kind, name);
         self.confirm(conn, kind, "unsubscribe", bulk(name));
     }
 
-    /// Ends all of a client's subscriptions of a kind; that there were none is said as well.
+    /// Ends all of a client's subscriptions of one kind. Sends a confirmation even if there were
+    /// none.
     pub(super) fn unsubscribe_all(&mut self, conn: ConnId, kind: Kind) {
         let names = self.pubsub.names_of(conn, kind);
         names.iter().for_each(|name| self.unsubscribe(conn, kind, name));
@@ -168,8 +167,8 @@ impl Server {
         }
     }
 
-    /// Tells a client what became of a subscription, and how many it has: channels and patterns
-    /// count together.
+    /// Sends a subscribe or unsubscribe confirmation with the subscription count. Channels and
+    /// patterns are counted together.
     fn confirm(&mut self, conn: ConnId, kind: Kind, word: &str, name: Reply) {
         let own = |kind| self.pubsub.own(conn, kind);
         let count = match kind {
@@ -179,7 +178,7 @@ impl Server {
         self.send_to_client(conn, &push([text(kind, word), name, Reply::Integer(count as i64)]));
     }
 
-    /// Delivers a message to this node's own clients; how many heard it.
+    /// Delivers a message to local subscribers. Returns the number of receivers.
     pub fn deliver(&mut self, reach: Reach, said: &Publication) -> usize {
         let kind = match reach {
             Reach::Everybody => Kind::Channel,
@@ -192,7 +191,7 @@ impl Server {
         audience.len()
     }
 
-    /// Ends the subscriptions to channels of slots that left the shard.
+    /// Unsubscribes all clients from the shard channels of slots that left the shard.
     pub fn close_shard_channels(&mut self, left: &SlotSet) {
         let gone = |name: &&Bytes| left.contains(slot_of_key(name));
         let gone: Vec<Bytes> = self.pubsub.active(Kind::Shard).filter(gone).cloned().collect();
@@ -208,7 +207,7 @@ impl Server {
         }
     }
 
-    /// Whether a client hears messages among its replies, and cannot tell them apart.
+    /// Whether a client is a RESP2 subscriber, which cannot distinguish messages from replies.
     pub(in crate::server) fn is_in_subscribed_context(&self, conn: ConnId) -> bool {
         self.pubsub.listens(conn)
             && self.client(conn).is_some_and(|client| client.protocol == Protocol::Resp2)

@@ -1,13 +1,13 @@
-//! SLOWLOG: the calls that took long.
+//! SLOWLOG: the log of slow commands.
 //!
-//! The rule (Redis 7.0, `slowlog.c`; `server.c: call`): a call that took at least
-//! `slowlog-log-slower-than` microseconds is kept, with 0 every call, with -1 none; at most
-//! `slowlog-max-len` of them, the newest first. What was refused or only queued did not run, and is
-//! not kept; neither are EXEC and a call that waits for replicas. A replica keeps what it runs of
-//! its master's stream. Of a call there are at most 32 arguments, and of each at most 128 bytes;
-//! what is left out is counted. Passwords are shown as redacted.
+//! The rule (Redis 7.0, `slowlog.c`; `server.c: call`): a command that took at least
+//! `slowlog-log-slower-than` microseconds is logged; 0 logs every command, -1 none. The log holds
+//! at most `slowlog-max-len` entries, newest first. Rejected and merely queued commands are not
+//! logged, nor are EXEC and a command that waits for replicas. A replica also logs the commands of
+//! its master's stream. An entry has at most 32 arguments of at most 128 bytes each, and states how
+//! much was omitted. Passwords are redacted.
 //!
-//! How we differ: calls take the time that `latency::cost` says, most of them none.
+//! How we differ: durations come from the cost model and are mostly zero.
 
 use std::collections::VecDeque;
 
@@ -20,20 +20,20 @@ use crate::words::{ConnId, Span};
 
 const ARGS_MAX: usize = 32;
 const ARG_BYTES_MAX: usize = 128;
-/// So many are told to whoever names no number.
+/// The number of entries that SLOWLOG GET returns by default.
 const TOLD_USUALLY: i64 = 10;
 
-/// The calls that took long, and which ones these are.
+/// The slow log and its settings.
 #[derive(Clone, Debug, Default)]
 pub(super) struct SlowLog {
-    /// The newest first.
+    /// The entries, newest first.
     entries: VecDeque<Entry>,
-    /// How many there ever were.
+    /// The number of entries ever added, which is the next entry's ID.
     count: i64,
-    /// The least time of a call that is kept; `None` keeps none.
+    /// The minimum duration of a logged command; `None` disables the log.
     least: Option<Span>,
     most: usize,
-    /// How long the call that runs takes.
+    /// The duration of the current command so far.
     pub(super) taken: Span,
 }
 
@@ -54,7 +54,7 @@ impl SlowLog {
         log
     }
 
-    /// Reads the settings, which have changed.
+    /// Applies changed settings.
     pub(super) fn follow(&mut self, config: &Config) {
         let least = config.whole_number("slowlog-log-slower-than");
         self.least = u64::try_from(least).ok().map(Span::from_micros);
@@ -63,7 +63,8 @@ impl SlowLog {
 }
 
 impl Server {
-    /// A call ran: one of a client, or of the master's stream.
+    /// Records the duration of an executed command, from a client or the master, and logs the
+    /// command if it was slow.
     pub(super) fn log_if_slow(&mut self, conn: ConnId, spec: &Spec, args: &[Bytes]) {
         let taken = std::mem::replace(&mut self.slow_log.taken, Span::ZERO);
         if taken > Span::ZERO {
@@ -84,7 +85,7 @@ impl Server {
     }
 }
 
-/// What is kept of a call.
+/// Truncates and redacts a command's arguments for a slow log entry.
 fn shortened(spec: &Spec, args: &[Bytes]) -> Vec<Bytes> {
     let told = if args.len() > ARGS_MAX { ARGS_MAX - 1 } else { args.len() };
     let of_arg = |(place, arg): (usize, &Bytes)| match arg.len().checked_sub(ARG_BYTES_MAX) {

@@ -1,5 +1,5 @@
-//! What is told in bytes to replicas and tools that are no simulated nodes; the rule stands in
-//! `replication/introduction.rs`.
+//! Encodes snapshots and replication messages as bytes for replicas and tools that are not
+//! simulated nodes.
 
 use super::Server;
 use super::replication::introduction::{Content, End, Introduction};
@@ -10,7 +10,8 @@ use crate::words::ConnId;
 use bytes::{Bytes, BytesMut};
 
 impl Server {
-    /// Tells a replica a part of the stream, as a value or in bytes.
+    /// Sends a replication message to a replica: typed for a simulated node, encoded for a RESP
+    /// client.
     pub(super) fn tell_replica(&mut self, conn: ConnId, part: Part) {
         let wire = self.client(conn).map(|client| client.introduction);
         let Some(wire) = wire else { return self.out.send(conn, Packet::Replication(part)) };
@@ -38,7 +39,7 @@ impl Server {
         frame(&file, wire.end, &mark)
     }
 
-    /// What a snapshot says of this server (`rdb.c: rdbSaveInfoAuxFields`).
+    /// Returns the auxiliary fields of an RDB file (`rdb.c: rdbSaveInfoAuxFields`).
     fn snapshot_aux(&self) -> Vec<Aux> {
         vec![
             ("redis-ver", self.profile().speech.redis_version.to_owned()),
@@ -53,7 +54,7 @@ impl Server {
     }
 }
 
-/// A snapshot so that its end can be found.
+/// Frames an RDB file with a length prefix or an EOF mark.
 fn frame(file: &[u8], end: End, mark: &str) -> Bytes {
     let mut bytes = BytesMut::new();
     match end {

@@ -1,4 +1,4 @@
-//! A node that knows no other, and clients of it, for unit tests: a line in, bytes out.
+//! A test harness with a single node and its clients: command lines in, raw RESP out.
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
@@ -9,7 +9,8 @@ use crate::node::{
 };
 use crate::words::{Addr, ConnId, Span, Time, split_bytes};
 
-/// The node, whose clock stands at unix time 1,000 seconds until [`Server::wait`].
+/// A single node for unit tests. Its clock stays at Unix time 1,000 s until [`Server::wait`] is
+/// called.
 pub(super) struct Server {
     server: Node,
     now: Time,
@@ -22,7 +23,7 @@ impl Server {
         Server::start_with(Config::default())
     }
 
-    /// One that serves all keys at once, for it is in no cluster.
+    /// Starts a standalone server, which serves all keys immediately.
     pub(super) fn start_alone() -> Server {
         Server::start_with(Config { cluster_enabled: Switch::No, ..Config::default() })
     }
@@ -50,13 +51,13 @@ impl Server {
         conn
     }
 
-    /// What a client is told since it was last asked.
+    /// Takes the output that a client has received since the last call.
     pub(super) fn heard(&mut self, conn: ConnId) -> String {
         let bytes = self.heard.remove(&conn).unwrap_or_default();
         String::from_utf8_lossy(&bytes).into_owned()
     }
 
-    /// Sends a call; what the client is told, news included.
+    /// Sends a command line and returns the client's output, including push messages.
     pub(super) fn ask(&mut self, conn: ConnId, line: &str) -> String {
         self.heard.remove(&conn);
         let bytes = encode_call(&split_bytes(line.as_bytes()).unwrap());
@@ -64,7 +65,7 @@ impl Server {
         self.heard(conn)
     }
 
-    /// Time passes, with a tick ten times a second.
+    /// Advances the clock, running the cron every 100 ms.
     pub(super) fn wait(&mut self, millis: u64) {
         for _ in 0..millis / 100 {
             self.now = self.now + Span::from_millis(100);

@@ -1,16 +1,16 @@
-//! Transactions: calls that run one after the other with nothing between them.
+//! Transactions: MULTI, EXEC and DISCARD.
 //!
 //! The rule (Redis 7.0, `multi.c: multiCommand, execCommand, discardTransaction, flagTransaction`,
 //! `server.c: processCommand, rejectCommand`):
-//! 1. After MULTI a call is checked as if it were to run, and queued. One that is refused or
-//!    redirected spoils the transaction; what follows is checked and not kept.
-//! 2. EXEC is routed for the keys of all queued calls at once, so that two slots are CROSSSLOT here
-//!    at the latest. Redirected, it ends the transaction; refused, it ends it with EXECABORT and
-//!    the reason.
-//! 3. EXEC of a spoilt transaction is EXECABORT; if a watched key changed, it is the null array.
-//!    Otherwise all calls run, and a mistake in one of them stops none of the others.
-//! 4. What all of them changed goes to the replicas as one transaction, if it is more than one
-//!    command. None of them blocks.
+//! 1. After MULTI, a command is checked as if it were to run, and then queued. A rejected or
+//!    redirected command marks the transaction as failed; later commands are checked but not
+//!    stored.
+//! 2. EXEC is routed by the keys of all queued commands together, so keys in two slots cause
+//!    CROSSSLOT here at the latest. A redirected EXEC discards the transaction; a rejected one
+//!    discards it with EXECABORT and the reason.
+//! 3. EXEC of a failed transaction replies EXECABORT; if a watched key has changed, it replies with
+//!    the null array. Otherwise all commands run, and an error in one does not stop the others.
+//! 4. The writes are propagated as one transaction if there is more than one. No command blocks.
 
 use bytes::Bytes;
 
@@ -24,16 +24,16 @@ use super::{acl, tracking, watch};
 use crate::data::{Flags, Group, KeySpec, KeyUse, Reply, Spec};
 use crate::words::ConnId;
 
-/// The calls between MULTI and EXEC.
+/// The commands queued between MULTI and EXEC (`multiState`).
 #[derive(Clone, Debug)]
 pub(super) struct Queue {
     calls: Vec<Queued>,
-    /// What the arguments of the calls have in bytes.
+    /// The total size of the queued arguments, in bytes.
     bytes: u64,
     fate: Fate,
 }
 
-/// A call that waits for EXEC.
+/// A command queued for EXEC.
 #[derive(Clone, Debug)]
 pub(super) struct Queued {
     command: Command,
@@ -43,14 +43,14 @@ pub(super) struct Queued {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Fate {
     Sound,
-    /// A call was refused.
+    /// A command was rejected, so EXEC will abort (`CLIENT_DIRTY_EXEC`).
     Spoilt,
-    /// EXEC was said, and what is left waits for a call before it.
+    /// EXEC is running; the remaining commands wait for an earlier one with a deferred reply.
     Runs,
 }
 
 impl Queue {
-    /// The calls, as they are routed.
+    /// Iterates over the queued commands with their specs, for routing.
     pub(super) fn asked(&self) -> impl Iterator<Item = Asked<'_>> {
         self.calls.iter().map(|call| Asked { spec: call.command.spec(), args: &call.args })
     }
@@ -120,7 +120,8 @@ fn discard(server: &mut Server, conn: ConnId, _: &[Bytes]) -> Result<Reply, Repl
     Ok(Reply::ok())
 }
 
-/// Rule 3.
+/// EXEC: runs the queued commands, unless the transaction has failed or a watched key has changed
+/// (rule 3).
 fn exec(server: &mut Server, mode: &mut dyn Mode, conn: ConnId, _: &[Bytes]) -> Done {
     let Some(queue) = server.client(conn).and_then(Client::queue) else {
         return Err(Reply::error("ERR EXEC without MULTI"));
@@ -142,7 +143,7 @@ fn exec(server: &mut Server, mode: &mut dyn Mode, conn: ConnId, _: &[Bytes]) -> 
 }
 
 impl Server {
-    /// Rule 1, for a call that passed the checks.
+    /// Queues a command that passed the checks and replies QUEUED (rule 1).
     pub(super) fn queue_call(&mut self, conn: ConnId, command: Command, args: &Call) {
         let spoilt = self.watches.is_marked(conn);
         if let Some(queue) = self.client_mut(conn).and_then(Client::queue_mut)
@@ -155,7 +156,7 @@ impl Server {
         self.reply_to_client(conn, &Reply::simple("QUEUED"));
     }
 
-    /// Ends a transaction without running it.
+    /// Discards a transaction and unwatches all keys.
     pub(super) fn discard_transaction(&mut self, conn: ConnId) {
         if let Some(client) = self.client_mut(conn) {
             client.set_queue(None);
@@ -163,8 +164,8 @@ impl Server {
         self.watches.forget(conn);
     }
 
-    /// Runs queued calls and ends the transaction. A call that is answered later (MIGRATE, for
-    /// which the whole node waits) holds back those after it.
+    /// Runs queued commands and ends the transaction. A command with a deferred reply (MIGRATE,
+    /// which blocks the whole node) suspends the rest.
     fn run_queued(&mut self, mode: &mut dyn Mode, conn: ConnId, calls: &[Queued]) -> Answer {
         for (at, call) in calls.iter().enumerate() {
             if let Some(error) = self.forbids_now(conn, call) {
@@ -185,7 +186,8 @@ impl Server {
         Answer::Nothing
     }
 
-    /// Why a queued call may not be made, if the rules of its user have changed meanwhile.
+    /// Rechecks a queued command against ACL rules that may have changed. Logs and returns the
+    /// error if it is denied.
     fn forbids_now(&mut self, conn: ConnId, call: &Queued) -> Option<Reply> {
         let (client, spec) = (self.client(conn)?, call.command.spec());
         let lack = acl::clients::lack_for_call(self, client, spec, &call.args)?;
@@ -195,8 +197,7 @@ impl Server {
         Some(error)
     }
 
-    /// Goes on with a transaction after a call of it that was answered later, if the client is in
-    /// one that runs.
+    /// Resumes a client's suspended EXEC, if any, after a deferred reply.
     pub(super) fn resume_transaction(&mut self, mode: &mut dyn Mode, conn: ConnId) -> Answer {
         match self.client(conn).and_then(Client::queue) {
             Some(queue) if queue.fate == Fate::Runs => {
@@ -207,7 +208,8 @@ impl Server {
         }
     }
 
-    /// A call does not run: inside of a transaction that spoils it, and EXEC itself ends with it.
+    /// Marks an open transaction as failed after a rejected command. A rejected EXEC discards it
+    /// (`flagTransaction`).
     pub(super) fn spoil_transaction(&mut self, conn: ConnId, flags: Flags) {
         if flags.contains(Flags::ENDS_MULTI) {
             self.discard_transaction(conn);
@@ -217,7 +219,8 @@ impl Server {
     }
 }
 
-/// The reply to a call that is refused. One that is redirected keeps its error, also if it is EXEC.
+/// Returns the reply for a rejected command: EXECABORT with the reason for EXEC, otherwise `error`.
+/// Redirections do not go through this.
 pub(super) fn refusal(flags: Flags, error: Reply) -> Reply {
     match error {
         Reply::Error(text) if flags.contains(Flags::ENDS_MULTI) => {

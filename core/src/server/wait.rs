@@ -1,16 +1,17 @@
-//! WAIT: how many replicas have what I wrote?
+//! The WAIT command: blocks until replicas acknowledge a client's writes.
 //!
-//! The problem: a master answers before its replicas have the write. A client for whom that is not
-//! enough asks with WAIT how many have it, and is prepared to wait for the answer.
+//! The problem: a master replies before its replicas have the write. A client that needs more
+//! durability uses WAIT to block until enough replicas have it.
 //!
 //! The rule (Redis 7.0, `replication.c: waitCommand, processClientsWaitingReplicas`, `server.c:
-//! beforeSleep`): if enough replicas acknowledged the client's last write, or inside of a
-//! transaction, the answer is given at once. Otherwise the client is blocked, and before the node
-//! sleeps the replicas are asked how far they are. It is woken by enough acknowledgements, or when
-//! its time is over; the answer is the number of replicas either way.
+//! beforeSleep`): if enough replicas have acknowledged the client's last write, or inside a
+//! transaction, WAIT replies immediately. Otherwise the client blocks, and REPLCONF GETACK is sent
+//! before the event loop sleeps. The client is unblocked by enough acknowledgments or by its
+//! timeout; either way the reply is the number of replicas.
 //!
-//! Valkey lets some calls of its own wait, too (8.1, `cluster_legacy.c: clusterCommandSetSlot`):
-//! all replicas have to have the call before the master runs it, so that no failover undoes it.
+//! Valkey also blocks some of its own commands this way (8.1,
+//! `cluster_legacy.c: clusterCommandSetSlot`): all replicas must have the command before the master
+//! runs it, so that a failover cannot undo it.
 
 use bytes::Bytes;
 
@@ -45,17 +46,18 @@ pub(super) fn wait(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Done {
     Ok(Answer::Later)
 }
 
-/// What a call needs that all replicas have to have first.
+/// Whether a command that must reach all replicas first can run now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Confirmed {
-    /// They have it, or there are none.
+    /// All replicas have the command, or there is nothing to wait for.
     Yes,
-    /// Its client waits; then the call comes again.
+    /// The client is blocked; the command is processed again once it is acknowledged.
     Later,
 }
 
 impl Server {
-    /// Answers those for whom enough replicas acknowledged, and runs the calls that they have.
+    /// Unblocks the clients whose offset enough replicas have acknowledged, and requeues their
+    /// pending commands.
     pub(super) fn settle_waits(&mut self) {
         if self.blocked.is_empty() {
             return;
@@ -72,7 +74,8 @@ impl Server {
         }
     }
 
-    /// Gives a call to all replicas before it runs. Inside of a transaction nobody waits.
+    /// Replicates a command and blocks its client until all online replicas acknowledge it. Inside
+    /// a transaction it does neither.
     pub fn confirm_first(&mut self, conn: ConnId, args: &[Bytes], until_ms: i64) -> Confirmed {
         let replicas = self.replication.replicas.iter().filter(|replica| replica.is_online());
         let replicas = replicas.count();
@@ -89,7 +92,7 @@ impl Server {
         Confirmed::Later
     }
 
-    /// Whether a client waits for something.
+    /// Whether a client is blocked.
     pub(super) fn is_blocked(&self, conn: ConnId) -> bool {
         self.blocked.find(conn).is_some()
     }

@@ -1,14 +1,14 @@
-//! Watched keys: a transaction that was planned on old values does not run.
+//! WATCH: optimistic locking for transactions.
 //!
-//! The problem: a client reads a key, decides, and writes; between the two another one may write.
-//! WATCH is the promise that this will be noticed.
+//! The problem: a client reads a key, decides, and writes; another client may write in between.
+//! WATCH guarantees that such a write is detected.
 //!
 //! The rule (Redis 7.0, `multi.c: watchForKey, touchWatchedKey, touchAllWatchedKeysInDb,
 //! isWatchedKeyExpired`):
-//! 1. A write to a watched key marks whoever watches it; so does a flush, if the key was there.
-//! 2. A key whose time is over at EXEC marks as well, deleted or not, unless it was expired when it
-//!    began to be watched: then its deletion changes nothing that the client saw.
-//! 3. The mark holds until EXEC, DISCARD or UNWATCH; they forget the keys as well.
+//! 1. A write to a watched key marks its watchers as dirty; so does a flush, if the key existed.
+//! 2. A key that has expired by the time of EXEC counts as modified, deleted or not, unless it was
+//!    already expired when it was watched: then its deletion changes nothing that the client saw.
+//! 3. The dirty mark lasts until EXEC, DISCARD or UNWATCH, which also unwatch all keys.
 
 use std::collections::BTreeSet;
 
@@ -27,14 +27,14 @@ struct Watch {
     seen: Seen,
 }
 
-/// How a key was when it began to be watched.
+/// The state of a key at the time it was watched.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Seen {
     Alive,
     Expired,
 }
 
-/// Who watches what, in the order in which it began.
+/// The watched keys, in the order of WATCH, and the clients marked as dirty.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Watches {
     list: Vec<Watch>,
@@ -48,13 +48,13 @@ impl Watches {
         }
     }
 
-    /// Forgets a client's keys and its mark (rule 3).
+    /// Unwatches all keys of a client and clears its dirty mark (rule 3).
     pub(super) fn forget(&mut self, conn: ConnId) {
         self.list.retain(|watch| watch.conn != conn);
         self.marked.remove(&conn);
     }
 
-    /// Keys changed (rule 1, and the exception of rule 2).
+    /// Marks the watchers of modified keys as dirty (rule 1, with the exception of rule 2).
     pub(super) fn touch(&mut self, keys: &[Bytes], keyspace: &Keyspace) {
         if self.list.is_empty() {
             return;
@@ -72,7 +72,7 @@ impl Watches {
         self.marked.contains(&conn)
     }
 
-    /// Whether a client's transaction must not run.
+    /// Whether a client's EXEC must fail, because a watched key was modified or has expired.
     pub(super) fn forbid(&self, conn: ConnId, keyspace: &Keyspace, now: Time) -> bool {
         let expired = |watch: &Watch| {
             watch.conn == conn && watch.seen == Seen::Alive && keyspace.is_expired(&watch.key, now)
@@ -82,13 +82,13 @@ impl Watches {
 }
 
 impl Server {
-    /// Keys changed, whoever changed them.
+    /// Signals modified keys to client tracking and WATCH (`signalModifiedKey`).
     pub(super) fn touch_keys(&mut self, keys: &[Bytes]) {
         tracking::touch(self, keys);
         self.watches.touch(keys, &self.keyspace);
     }
 
-    /// All keys gave way to those that are there now, as after a full resync.
+    /// Signals that the keyspace `before` was replaced by the current one, as in a full resync.
     pub(super) fn touch_all_keys(&mut self, before: &Keyspace) {
         let changed = |watch: &Watch| {
             let is_there = |keyspace: &Keyspace| keyspace.get_stored(&watch.key).is_some();

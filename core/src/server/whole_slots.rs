@@ -1,5 +1,5 @@
-//! What a server does when its cluster moves whole slots: connections to the takers, and the calls
-//! that make the keys there.
+//! Server support for atomic slot migration: connections to the target nodes, and the commands that
+//! recreate keys there.
 
 use bytes::{Bytes, BytesMut};
 
@@ -10,7 +10,7 @@ use crate::data::{self, Context, Reply, Role};
 use crate::port::{Effect, Packet, Service};
 use crate::words::{Addr, ConnId, Slot};
 
-/// What came on the connection to a node that takes slots.
+/// An event on the connection to the target of a slot migration.
 #[derive(Clone, Debug)]
 pub enum Heard {
     LinkUp,
@@ -19,7 +19,7 @@ pub enum Heard {
 }
 
 impl Server {
-    /// Connects to a node as its client.
+    /// Opens a client connection to the target of a slot migration.
     pub fn open_to_taker(&mut self, to: Addr) -> ConnId {
         let conn = self.next_conn();
         self.conns.insert(conn, Conn::ToTaker(BytesMut::new()));
@@ -32,7 +32,8 @@ impl Server {
         self.out.send(conn, Packet::Client(data::encode_call(call)));
     }
 
-    /// Gives the password with which this server would follow a master; whether it has one.
+    /// Sends AUTH with `masteruser` and `masterauth` to the target. Returns false if no password is
+    /// set.
     pub fn log_in_at_taker(&mut self, conn: ConnId) -> bool {
         let Some(credentials) = self.credentials() else { return false };
         let call = ["AUTH".into(), credentials.user, credentials.password].map(Bytes::from);
@@ -62,7 +63,7 @@ impl Server {
         mode.hear_taker(self, conn, Heard::Ended);
     }
 
-    /// The calls that make the keys of a slot elsewhere.
+    /// Returns the commands that recreate the keys of a slot on another node.
     pub fn calls_for_slot(&mut self, slot: Slot) -> Vec<Vec<Bytes>> {
         let keys = self.keyspace.keys_in_slot(slot, u64::MAX);
         keys.iter().flat_map(|key| self.calls_for_key(key)).collect()
@@ -81,7 +82,7 @@ impl Server {
         std::iter::once(restore).chain(dated).collect()
     }
 
-    /// Runs calls of its own, which replicas get as well.
+    /// Executes internal commands without a client and queues their writes for propagation.
     pub fn run_for_itself(&mut self, calls: Vec<Vec<Bytes>>) {
         let additions = self.profile().additions;
         for call in calls {

@@ -1,9 +1,9 @@
-//! DEBUG about the bus.
+//! The DEBUG subcommands for the cluster bus.
 //!
 //! The rule (Redis 7.0, `debug.c: debugCommand`, `cluster.c: clusterProcessPacket`): CLUSTERLINK
-//! KILL ends the links with a peer, one way or both; the node opens its own again at the next tick.
-//! DROP-CLUSTER-PACKET-FILTER makes the node deaf to one type of bus message, given by its number;
-//! it is counted as received all the same.
+//! KILL closes the links with a peer, in one or both directions; the node reopens its outbound link
+//! in the next cron run. DROP-CLUSTER-PACKET-FILTER drops one type of bus message, given by its
+//! number; dropped messages still count as received.
 
 use bytes::Bytes;
 
@@ -14,7 +14,7 @@ use crate::port::bus::Kind;
 use crate::server::Server;
 use crate::words::ConnId;
 
-/// The answer, if this is about the bus.
+/// Runs a DEBUG subcommand for the cluster bus; `None` for any other subcommand.
 pub(in crate::cluster) fn debug(
     member: &mut Member,
     client: ConnId,
@@ -38,7 +38,7 @@ fn drop_filter(member: &mut Member, number: &[u8]) -> Replied {
     Ok(Reply::ok())
 }
 
-/// A direction that there is not is an error, and is answered with OK besides, as by Redis.
+/// DEBUG CLUSTERLINK KILL. As in Redis, an unknown direction gets an error reply followed by OK.
 fn kill_link(
     member: &mut Member,
     client: ConnId,

@@ -1,7 +1,7 @@
-//! The CLUSTER command: each subcommand is a row.
+//! The CLUSTER command and its subcommand table.
 //!
-//! The rule (Redis 7.0, `cluster.c: clusterCommand`): errors are checked in the order of each
-//! function below; nothing is changed before all of them passed.
+//! The rule (Redis 7.0, `cluster.c: clusterCommand`): each handler checks for errors in the same
+//! order as Redis, and changes nothing until all checks pass.
 
 pub(super) mod debug;
 
@@ -16,19 +16,19 @@ use crate::port::fact::{EpochSet, Fact, ReplicaReason};
 use crate::server::{Profile, Server, wrong_subcommand};
 use crate::words::{Addr, ConnId, NodeId, Slot, slot_of_key};
 
-/// What a client is told; `Err` is an error reply.
+/// The result of a subcommand; `Err` is an error reply.
 pub(super) type Replied = Result<Reply, Reply>;
 
-/// One subcommand.
+/// A CLUSTER subcommand: its spec and its handler.
 pub(super) struct MemberRow {
     pub spec: Spec,
     pub run: fn(&mut Member, ConnId, &[Bytes], &mut Server) -> Replied,
 }
 
-/// Whether a version has something.
+/// Tests whether a version has a subcommand.
 type HasIt = fn(&Profile) -> bool;
 
-/// Subcommands that came after Redis 7.0.
+/// Subcommands added after Redis 7.0.
 static NEWER: &[(HasIt, MemberRow)] = &[(
     |profile| profile.shards_have_ids,
     MemberRow {
@@ -39,7 +39,7 @@ static NEWER: &[(HasIt, MemberRow)] = &[(
     },
 )];
 
-/// Every subcommand that a version has.
+/// The CLUSTER subcommands of a version.
 pub(super) fn rows_of(profile: &Profile) -> impl Iterator<Item = &'static MemberRow> {
     let newer = NEWER.iter().filter(|(has_it, _)| has_it(profile));
     let of_whole_slots = if profile.moves_whole_slots { transfer::ROWS } else { &[] };
@@ -50,20 +50,20 @@ pub(super) fn rows() -> impl Iterator<Item = &'static MemberRow> {
     [ROWS, assign::ROWS, membership::ROWS, set_slot::ROWS].into_iter().flatten()
 }
 
-/// Every subcommand.
+/// The specs of the CLUSTER subcommands of Redis 7.0.
 pub fn specs() -> impl Iterator<Item = &'static Spec> {
     rows().map(|row| &row.spec)
 }
 
-/// Every subcommand of a version.
+/// The specs of the CLUSTER subcommands of a version.
 pub fn specs_of(profile: &Profile) -> impl Iterator<Item = &'static Spec> {
     rows_of(profile).map(|row| &row.spec)
 }
 
-/// The flags of a subcommand that changes something.
+/// The command flags of a subcommand that changes the configuration.
 const CHANGES: Flags = Flags::ADMIN.with(Flags::STALE).with(Flags::NO_ASYNC_LOADING);
 
-/// A subcommand that changes something.
+/// Builds the spec of an admin subcommand that changes the configuration.
 pub(super) const fn spec(
     name: &'static str,
     arity: i32,
@@ -82,17 +82,17 @@ pub(super) const fn spec(
     }
 }
 
-/// A subcommand that everybody may ask.
+/// Marks a spec as a non-admin query.
 const fn asks(spec: Spec) -> Spec {
     Spec { flags: Flags::STALE, ..spec }
 }
 
-/// The same, if the answer may be another one at each node and each time.
+/// Marks a spec as a non-admin query with nondeterministic output.
 pub(super) const fn shows(spec: Spec) -> Spec {
     asks(spec).tips(VARIES)
 }
 
-/// A subcommand that only shows something of a node, but is not for everybody.
+/// Builds the spec of an admin query that takes a node id.
 const fn looks_at(name: &'static str, summary: &'static str) -> Spec {
     let flags = Flags::ADMIN.with(Flags::STALE);
     Spec { flags, ..spec(name, 3, "node-id", summary) }.tips(VARIES)
@@ -144,7 +144,7 @@ static ROWS: &[MemberRow] = &[
     },
     MemberRow {
         spec: looks_at("cluster|count-failure-reports", "How many others say that a node fails."),
-        // This node's own opinion is not among them.
+        // This node's own PFAIL flag is not counted.
         run: |member, _, args, server| {
             let index = find_node(member, &args[2])?;
             Ok(Reply::Integer(member.valid_reports(index, server) as i64))
@@ -228,12 +228,12 @@ fn meet(member: &mut Member, client: ConnId, args: &[Bytes], server: &mut Server
     Ok(Reply::ok())
 }
 
-/// The node of this id; the error is the reply.
+/// Looks up a node by its id argument; the error is the "Unknown node" reply.
 pub(super) fn find_node(member: &Member, id: &[u8]) -> Result<PeerIdx, Reply> {
     find_or(member, id, "Unknown node")
 }
 
-/// The same; the error says this of what was typed.
+/// Looks up a node by its id argument; the error reply is `ERR <error> <id>`.
 pub(super) fn find_or(member: &Member, id: &[u8], error: &str) -> Result<PeerIdx, Reply> {
     NodeId::parse(id).and_then(|id| member.peers.find(id)).ok_or_else(|| {
         let typed = String::from_utf8_lossy(data::c_text(id, id.len()));

@@ -1,45 +1,44 @@
-//! What nodes.conf keeps of each node, in the order of the file.
+//! The node entries of nodes.conf, updated incrementally.
 //!
-//! The problem: a node of a large cluster writes its file thousands of times while the cluster
-//! forms, and each time a few nodes are new or different. The idea: the contents lie by row, and
-//! only those rows are written anew that changed since the last time; of those that only aged,
-//! nothing but their times.
+//! While a large cluster forms, each node saves its file thousands of times, and only a few entries
+//! change each time. So entries are stored by peer index and only dirty ones are rewritten; if just
+//! the ping and pong times changed, only those are copied.
 
 use super::Saved;
 use crate::cluster::peers::{MYSELF, PeerIdx, Peers};
 
-/// For so many rows room is made at a time.
+/// The number of rows by which the storage grows at a time.
 const ROWS_AT_ONCE: usize = 8;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Kept {
-    /// In the order of the file; those in handshake are among them.
+    /// The peer indices in file order, including nodes in handshake.
     order: Vec<PeerIdx>,
-    /// By row; nothing of those in handshake.
+    /// The entries by peer index; `None` for nodes in handshake.
     rows: Vec<Option<Saved>>,
 }
 
 impl Kept {
-    /// Adds a node that was read from a file.
+    /// Appends a node parsed from a file.
     pub(super) fn push(&mut self, saved: Saved) {
         self.order.push(PeerIdx::of_row(self.rows.len()));
         self.rows.push(Some(saved));
     }
 
-    /// The node at this place becomes the first one.
+    /// Moves the node at this position to the front.
     pub(super) fn bring_to_front(&mut self, place: usize) {
         self.order[..=place].rotate_right(1);
     }
 
-    /// The nodes in the order of the file.
+    /// Iterates over the saved nodes in file order.
     pub(super) fn iter(&self) -> impl Iterator<Item = &Saved> {
         self.order.iter().filter_map(|index| self.rows[index.row()].as_ref())
     }
 
-    /// Brings it up to date with what a node believes now.
+    /// Copies the changes in the peer table since the last save.
     pub(super) fn update(&mut self, peers: &Peers) {
         if self.rows.len() < peers.rows() {
-            // Rows are large, and there are a million of them in a cluster of a thousand.
+            // Avoid doubling: rows are large, and a cluster of a thousand has a million of them.
             self.rows.reserve_exact(peers.rows().next_multiple_of(ROWS_AT_ONCE) - self.rows.len());
             self.rows.resize(peers.rows(), None);
         }
@@ -51,7 +50,7 @@ impl Kept {
         }
         for index in peers.changed() {
             self.write(peers, index);
-            // What is written of a replica names its master and its master's epoch.
+            // A replica's entry includes its master's id and config epoch.
             for replica in peers.replicas_of(index) {
                 self.write(peers, replica);
             }
@@ -77,7 +76,7 @@ mod tests {
         Peer::new(NodeId::random(dice), Addr::loopback(dice.below(9_999) as u16), flags)
     }
 
-    /// Somebody's belief changes, or somebody is learned or forgotten.
+    /// Applies a random change to the peer table: adds, removes or modifies a node.
     fn change(peers: &mut Peers, dice: &mut Dice) {
         let mut any = || peers.indices()[dice.below(peers.len() as u64) as usize];
         let (index, other) = (any(), any());

@@ -1,10 +1,10 @@
-//! What survives a restart: the contents of nodes.conf.
+//! The persistent cluster state: the contents of nodes.conf.
 //!
-//! The rule (Redis 7.0, `cluster.c: clusterSaveConfig, clusterLoadConfig`): the nodes that are
-//! known, with flags, masters, config epochs and slots, the slots that this node has open, its
-//! current epoch and its last vote. It is written before anything that depends on it leaves the
-//! machine. Nodes in handshake are left out; after loading, who follows a master has config epoch
-//! 0, and the current epoch is at least the greatest config epoch.
+//! The rule (Redis 7.0, `cluster.c: clusterSaveConfig, clusterLoadConfig`): the file holds the
+//! known nodes with their flags, masters, config epochs and slots, this node's open slots, its
+//! current epoch and its last vote. It is written before any message that depends on it is sent.
+//! Nodes in handshake are left out. After loading, a replica has config epoch 0, and the current
+//! epoch is at least the greatest config epoch.
 
 mod kept;
 mod nodes_conf;
@@ -29,7 +29,7 @@ pub struct Durable {
     pub(crate) epochs: Epochs,
 }
 
-/// What a node begins with.
+/// A node's cluster state at startup.
 #[derive(Default)]
 pub struct Beginning {
     pub(super) peers: Peers,
@@ -40,18 +40,19 @@ pub struct Beginning {
 }
 
 impl Beginning {
-    /// As it was saved, or as a new node with an id of its own.
+    /// Loads the state from nodes.conf, or creates a new master with a random id if there is no
+    /// file.
     pub fn new(saved: Option<Arc<Durable>>, addr: Addr, now_ms: u64, dice: &mut Dice) -> Self {
         if let Some(saved) = saved {
             return Beginning::load(saved, now_ms);
         }
-        // Nobody knows it: a random id, and no address yet.
+        // A new node: a random id, and no IP address yet.
         let addr = Addr { ip: Ipv4Addr::UNSPECIFIED, ..addr };
         let myself = Peer::new(NodeId::random(dice), addr, Flags::MYSELF.with(Flags::MASTER));
         Beginning { peers: Peers::new(myself, Cold::new(now_ms)), ..Beginning::default() }
     }
 
-    /// As it was saved, at `now_ms` of the node's clock.
+    /// Restores the state from nodes.conf at `now_ms` of the node's clock (`clusterLoadConfig`).
     fn load(saved: Arc<Durable>, now_ms: u64) -> Beginning {
         let mut others = saved.nodes.iter();
         let me = others.next().expect("a node saves itself first");
@@ -86,17 +87,17 @@ impl Beginning {
     }
 }
 
-/// One node, as it was known when the file was written.
+/// One node's entry in nodes.conf or CLUSTER NODES.
 #[derive(Clone, Debug)]
 pub(super) struct Saved {
     pub id: NodeId,
     pub addr: Addr,
     pub flags: Flags,
     pub hostname: Option<Arc<str>>,
-    /// The id of its shard, if shards have ids; only the file tells it.
+    /// The shard id, in versions that have one. Written to the file, but not to CLUSTER NODES.
     pub shard: Option<NodeId>,
     pub master: Option<NodeId>,
-    /// Of its shard.
+    /// The node's config epoch, or its master's if it is a replica.
     pub config_epoch: u64,
     pub slots: SlotSet,
     pub ping_sent_ms: u64,
@@ -105,7 +106,7 @@ pub(super) struct Saved {
 }
 
 impl Durable {
-    /// Brings it up to date with what a node knows now.
+    /// Updates the contents from the node's current state.
     pub(super) fn update(
         &mut self,
         peers: &Peers,
@@ -136,7 +137,7 @@ impl Saved {
         }
     }
 
-    /// A pending ping counts from the moment of loading, and so does the last pong.
+    /// Restores the peer. Nonzero ping and pong times are reset to the load time.
     fn peer(&self, now_ms: u64) -> Peer {
         let anew = |at_ms: u64| if at_ms == 0 { 0 } else { now_ms };
         let mut peer = Peer::new(self.id, self.addr, self.flags.without(Flags::MIGRATE_TO));

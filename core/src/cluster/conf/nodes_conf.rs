@@ -1,19 +1,18 @@
-//! nodes.conf as a text: the file that a node writes, and reads when it starts.
+//! The text format of nodes.conf: writer and parser.
 //!
-//! The problem: a learner who opens the real file must find here what stands there, and a file that
-//! cannot be read must do the harm that it does there. The idea: what is saved is a value
-//! ([`Durable`]); it is written as this text, and a start reads the text and nothing else.
+//! The simulated file must match the real one, and a corrupt file must have the same consequences.
+//! So the saved state ([`Durable`]) is serialized to this text, and a restart reads only the text.
 //!
 //! The rule (Redis 7.0, `cluster.c: clusterSaveConfig, clusterLoadConfig`): a line for each node as
-//! in CLUSTER NODES, then `vars currentEpoch N lastVoteEpoch N`. Reading:
+//! in CLUSTER NODES, then `vars currentEpoch N lastVoteEpoch N`. Parsing:
 //! 1. An empty line is skipped.
-//! 2. `vars` is followed by pairs; names that are not known are skipped.
+//! 2. `vars` is followed by name/value pairs; unknown names are skipped.
 //! 3. Any other line has at least eight fields: id, address, flags, master, ping, pong, epoch,
 //!    link, and then slots.
-//! 4. One line is about the node itself.
+//! 4. One line has the `myself` flag.
 //!
-//! A line that breaks a rule ends the process before it has begun. How we differ: a flag that is
-//! not known is such a mistake, too; in Redis it is a crash.
+//! A line that breaks a rule aborts the startup. How we differ: an unknown flag is such an error
+//! too; in Redis it is a crash.
 
 use std::fmt::Write;
 use std::net::Ipv4Addr;
@@ -25,14 +24,14 @@ use crate::cluster::report::{flag_names, flags_named};
 use crate::server::ip_text;
 use crate::words::{Addr, NodeId, Slot, SlotSet};
 
-/// The file cannot be read; the process ends.
+/// The error for a nodes.conf that cannot be parsed. It aborts the node's startup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Corrupt;
 
 const FIELDS_MIN: usize = 8;
 
 impl Durable {
-    /// The file.
+    /// Serializes the contents in the nodes.conf format.
     pub fn text(&self) -> String {
         let mut text = String::new();
         for saved in self.nodes.iter() {
@@ -46,7 +45,7 @@ impl Durable {
         text
     }
 
-    /// Reads the file.
+    /// Parses the text of a nodes.conf file.
     pub fn parse(text: &str) -> Result<Durable, Corrupt> {
         let mut durable = Durable::default();
         for line in text.lines().filter(|line| !line.is_empty()) {
@@ -107,8 +106,8 @@ impl Durable {
 }
 
 impl Saved {
-    /// Its line in CLUSTER NODES and in the file, with the ip that the reader is told, and what
-    /// follows the address in the file only.
+    /// Appends the node's line for CLUSTER NODES or nodes.conf, without a newline. `ip` is the
+    /// address to show; `more` holds the auxiliary fields that only the file has.
     pub(in crate::cluster) fn write(
         &self,
         ip: &str,
@@ -149,13 +148,13 @@ impl Saved {
     }
 }
 
-/// The id of the shard, among what follows the hostname.
+/// Parses the optional `shard-id=` from the auxiliary fields of the address.
 fn read_shard(text: &str) -> Result<Option<NodeId>, Corrupt> {
     let id = text.split(',').find_map(|word| word.strip_prefix("shard-id="));
     id.map(|id| NodeId::parse(id.as_bytes()).ok_or(Corrupt)).transpose()
 }
 
-/// `SLOT->-ID]` or `SLOT-<-ID]`, behind the bracket.
+/// Parses `SLOT->-ID]` or `SLOT-<-ID]`; the opening bracket is already stripped.
 fn read_open(text: &str) -> Result<(Slot, Open<NodeId>), Corrupt> {
     let (slot, other) = text.split_once('-').ok_or(Corrupt)?;
     let slot = Slot::new(leading_number(slot)).ok_or(Corrupt)?;
@@ -165,7 +164,7 @@ fn read_open(text: &str) -> Result<(Slot, Open<NodeId>), Corrupt> {
     Ok((slot, open))
 }
 
-/// `N` or `N-N`.
+/// Parses `N` or `N-N` and adds the slots to `slots`.
 fn read_range(text: &str, slots: &mut SlotSet) -> Result<(), Corrupt> {
     let (first, last) = text.split_once('-').unwrap_or((text, text));
     let slot = |number: &str| Slot::new(leading_number(number)).ok_or(Corrupt);
@@ -175,7 +174,7 @@ fn read_range(text: &str, slots: &mut SlotSet) -> Result<(), Corrupt> {
     Ok(())
 }
 
-/// `IP:PORT@BUSPORT`, which a comma and a hostname may follow; the ip may be missing.
+/// Parses `IP:PORT@BUSPORT`, ignoring anything after a comma. The IP may be empty.
 fn read_addr(text: &str) -> Result<Addr, Corrupt> {
     let address = text.split(',').next().unwrap_or_default();
     let (ip, ports) = address.rsplit_once(':').ok_or(Corrupt)?;
@@ -193,7 +192,7 @@ fn read_addr(text: &str) -> Result<Addr, Corrupt> {
     Ok(Addr { ip, port, bus_port })
 }
 
-/// The digits with which a text begins, as C's `strtoull` reads them: none are zero.
+/// Parses the leading digits like C's `strtoull`: 0 if there are none, saturating on overflow.
 fn leading_number(text: &str) -> u64 {
     let end = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
     if end == 0 { 0 } else { text[..end].parse().unwrap_or(u64::MAX) }

@@ -1,62 +1,63 @@
-//! Hindrances: why an election does not get on, and how often that is said.
+//! Rate limiting of the reasons why a replica cannot fail over.
 //!
-//! The problem: a replica that cannot take over is asked ten times a second why; who reads its log
-//! wants to know it once. The idea: a reason is news when it is another one than before.
+//! A blocked replica finds the reason again ten times a second, but the log should show it once. So
+//! a reason is reported when it differs from the previous one.
 //!
-//! The rule (Redis 7.0, `cluster.c: clusterLogCantFailover`), for each reason that has a text:
-//! 1. The same reason as the last time, and something was written less than 300 s ago: nothing.
-//! 2. The master failed less than node-timeout and 5 s ago: the reason is kept in mind, nothing is
-//!    written; most elections are over by then.
-//! 3. Otherwise it is written.
+//! The rule (Redis 7.0, `cluster.c: clusterLogCantFailover`), for each reason that has a log
+//! message:
+//! 1. The reason is unchanged, and the last line was logged less than 300 s ago: log nothing.
+//! 2. The master failed less than node-timeout plus 5 s ago: record the reason but log nothing;
+//!    most elections are over by then.
+//! 3. Otherwise log it.
 //!
-//! What we do besides: the first time that a reason comes up it is noted as a fact at once, whether
-//! or not Redis would write it, since a learner asks at once.
+//! In addition, a new reason is emitted as a fact at once, whether or not Redis would log it, so
+//! that a learner sees it immediately.
 
 use std::mem::{Discriminant, discriminant};
 
 use crate::port::fact::ElectionImpossible;
 
-/// What a replica remembers of the reasons that it had.
+/// The last reasons that a replica reported for not failing over (`cant_failover_reason`).
 #[derive(Clone, Copy, Debug, Default)]
 pub(in crate::cluster) struct Hindrance {
     noted: Option<Discriminant<ElectionImpossible>>,
     reason: Option<Discriminant<ElectionImpossible>>,
-    /// When it last wrote one to its log, in seconds.
+    /// When a reason was last logged, in seconds.
     written_s: u64,
 }
 
-/// When nothing is written.
+/// The conditions under which a reason is not logged.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::cluster) struct Pause {
-    /// Whether the master failed only just now.
+    /// Whether the master failed too recently for anything to be logged.
     pub quiet: bool,
     pub again_s: u64,
 }
 
 impl Hindrance {
-    /// Whether nothing is remembered that ends with the next look.
+    /// Whether no reason is recorded.
     pub(in crate::cluster) fn is_over(&self) -> bool {
         self.noted.is_none() && self.reason.is_none()
     }
 
-    /// There is nothing to succeed to any more.
+    /// Clears the recorded reasons, when there is no master to replace.
     pub(in crate::cluster) fn end(&mut self) {
         self.noted = None;
         self.reason = None;
     }
 
-    /// Whether this reason is the one that was noted last.
+    /// Whether `why` is the last reason emitted as a fact.
     pub(in crate::cluster) fn was(&self, why: &ElectionImpossible) -> bool {
         self.noted == Some(discriminant(why))
     }
 
-    /// Takes a reason as noted; whether another one was before.
+    /// Records `why` as emitted. Returns whether it differs from the previous reason.
     pub(in crate::cluster) fn note(&mut self, why: &ElectionImpossible) -> bool {
         let reason = Some(discriminant(why));
         std::mem::replace(&mut self.noted, reason) != reason
     }
 
-    /// The three rules: whether the log gets a line now.
+    /// Applies rules 1 to 3 and returns whether to log `why` now.
     pub(in crate::cluster) fn is_written(
         &mut self,
         why: &ElectionImpossible,

@@ -1,12 +1,12 @@
-//! The peers: what this node believes of every other node, and of itself.
+//! The peer table: this node's view of every known node, including itself.
 //!
-//! The rule (Redis 7.0, `cluster.h: clusterNode`): a node keeps one record for each node that it
-//! knows; row 0 is itself. Nobody reads another node's table: all of it came in messages.
+//! The rule (Redis 7.0, `cluster.h: clusterNode`): a node keeps one record for each known node; row
+//! 0 is the node itself. No node reads another's table: all of it comes from messages.
 //!
-//! The idea: what every tick and every gossip entry touches is a flat row of 64 bytes in a dense
-//! vector; the rest lies apart. Rows are named by their index, which stays while the node is known.
-//! Whoever changes a belief leaves a mark, so that nodes.conf and what is derived from the table
-//! follow only what changed; the times of pings and pongs, which always change, have their own.
+//! The fields that every cron run and gossip entry touches form a 64-byte row in a dense vector;
+//! the rest is stored separately. A row's index is stable while the node is known. Mutations mark
+//! the row dirty, so that nodes.conf and derived data are updated incrementally. Ping and pong
+//! times, which change constantly, have their own dirty set.
 
 mod open_slots;
 mod replicas;
@@ -32,12 +32,12 @@ use roster::Roster;
 use rows::Rows;
 use seldom::{NOTHING, Seldom};
 
-/// The name of a row: its index and one more, so that an optional one takes no more room. Row 0 is
-/// the node itself.
+/// An index into the peer table, stored plus one so that `Option<PeerIdx>` needs no extra space.
+/// Row 0 is the local node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PeerIdx(NonZeroU16);
 
-/// This node's own row.
+/// The index of the local node.
 pub const MYSELF: PeerIdx = PeerIdx(NonZeroU16::MIN);
 
 impl PeerIdx {
@@ -51,8 +51,8 @@ impl PeerIdx {
     }
 }
 
-/// The part of a belief that every tick and every gossip entry touches: a line of the processor's
-/// cache, so that looking at a peer costs one access to memory.
+/// The hot fields of a known node (`clusterNode`), which every cron run and gossip entry touches.
+/// Fits in one cache line.
 #[derive(Clone, Debug)]
 #[repr(align(64))]
 pub struct Peer {
@@ -65,15 +65,14 @@ pub struct Peer {
     pub ping_sent_ms: u64,
     /// When the last pong came, in ms; gossip may refresh it in whole seconds.
     pub pong_received_ms: u64,
-    /// The connection that this node opened to it.
+    /// The outbound bus link to the node.
     pub link: Option<ConnId>,
-    /// The number of the last message that told of it.
+    /// The sequence number of the last gossip section that included the node.
     told: u32,
-    /// Whether it has slots.
     serves: bool,
 }
 
-/// The part of a belief that changes with the node's own messages only: another line of the cache.
+/// The cold fields of a known node, which only its own messages change. Fits in one cache line.
 #[derive(Clone, Debug, Default)]
 #[repr(align(64))]
 pub struct Cold {
@@ -81,20 +80,20 @@ pub struct Cold {
     slots: SlotSet,
     pub created_ms: u64,
     pub repl_offset: u64,
-    /// When anything last came from it, in ms.
+    /// When any data was last received from the node, in ms.
     pub data_received_ms: u64,
-    /// The connection that it opened to this node.
+    /// The inbound bus link from the node.
     pub inbound: Option<ConnId>,
     seldom: Option<Box<Seldom>>,
 }
 
 impl Cold {
-    /// Of a node that is added at this time.
+    /// Creates the cold fields of a node added at `created_ms`.
     pub fn new(created_ms: u64) -> Cold {
         Cold { created_ms, ..Cold::default() }
     }
 
-    /// Its slots; they change with [`slots`] only.
+    /// The node's slots. They are changed only through `SlotTable`.
     pub fn slots(&self) -> &SlotSet {
         &self.slots
     }
@@ -103,7 +102,7 @@ impl Cold {
         self.seldom.as_deref().unwrap_or(&NOTHING)
     }
 
-    /// To be asked for only by whoever has something to write: it takes memory from then on.
+    /// Returns the rarely used fields, allocating them on first use. Call only to write.
     pub fn seldom_mut(&mut self) -> &mut Seldom {
         self.seldom.get_or_insert_default()
     }
@@ -124,7 +123,7 @@ impl Peer {
         }
     }
 
-    /// It is a master from now on, or a replica, to which no other one migrates.
+    /// Sets the MASTER or REPLICA flag. Becoming a replica also clears MIGRATE_TO.
     pub fn set_role(&mut self, role: Role) {
         let (old, new) = match role {
             Role::Master => (Flags::REPLICA, Flags::MASTER),
@@ -135,7 +134,7 @@ impl Peer {
         self.flags = self.flags.without(old).with(new);
     }
 
-    /// Whether it has slots.
+    /// Whether the node owns at least one slot.
     pub fn serves(&self) -> bool {
         self.serves
     }
@@ -161,18 +160,18 @@ impl Peer {
     }
 }
 
-/// Whether a message is to tell of a node.
+/// Whether a sampled node goes into the gossip section being built.
 pub enum Telling<'a> {
     First(&'a Peer),
-    /// It has done so already.
+    /// The node is already in this section.
     Again,
-    /// In handshake, without an address, or neither linked nor serving.
+    /// The node is in handshake, has no address, or has neither a link nor slots.
     Unfit,
-    /// This node itself, or one of the suspects, of which it tells anyway.
+    /// The local node, or a PFAIL node, which is appended separately.
     Elsewhere,
 }
 
-/// All that a node believes of the nodes that it knows.
+/// A node's table of all known nodes, including itself.
 #[derive(Clone, Debug, Default)]
 pub struct Peers {
     rows: Vec<Peer>,
@@ -182,27 +181,27 @@ pub struct Peers {
     live: Vec<PeerIdx>,
     free: Vec<PeerIdx>,
     roster: Roster,
-    /// Who says of whom that it fails.
+    /// The failure reports about all nodes.
     pub reports: Reports,
-    /// The number of the message that is being put together.
+    /// The sequence number of the gossip section being built.
     telling: u32,
-    /// The rows that may have changed since nodes.conf was written, and those of which only the
-    /// times of ping and pong have.
+    /// The rows that may have changed since nodes.conf was saved. The next field holds those with
+    /// new ping or pong times.
     changed: Rows,
     aged: Rows,
-    /// How often anything changed but such times.
+    /// Incremented on every change, except to heartbeat times and offsets.
     version: u64,
 }
 
 impl Peers {
-    /// A table that knows only `myself`.
+    /// Creates a table that contains only `myself`.
     pub fn new(myself: Peer, cold: Cold) -> Peers {
         let mut peers = Peers::default();
         peers.add(myself, cold);
         peers
     }
 
-    /// The rows in use; row 0 is the first.
+    /// The indices of all known nodes, the local node first.
     pub fn indices(&self) -> &[PeerIdx] {
         &self.live
     }
@@ -220,7 +219,7 @@ impl Peers {
         &self.rows[0]
     }
 
-    /// Adds a node; the caller has made sure that its id is not known.
+    /// Adds a node. Its id must not be in the table yet.
     pub fn add(&mut self, peer: Peer, cold: Cold) -> PeerIdx {
         let id = peer.id;
         let index = match self.free.pop() {
@@ -241,8 +240,8 @@ impl Peers {
         index
     }
 
-    /// Forgets a node: its row, its place among its master's replicas, the reports that it made and
-    /// the pointers of its own replicas. Its slots and links are the caller's to free.
+    /// Removes a node, its entry in its master's replica list, its failure reports and its
+    /// replicas' master pointers. The caller must free its slots and links.
     pub fn remove(&mut self, index: PeerIdx) {
         assert!(index != MYSELF, "a node does not forget itself");
         self.set_master(index, None);
@@ -260,16 +259,15 @@ impl Peers {
         self.version += 1;
     }
 
-    /// Gives a node in handshake the name that it turned out to have.
+    /// Changes a node's id, as at the end of a handshake (`clusterRenameNode`).
     pub fn rename(&mut self, index: PeerIdx, id: NodeId) {
         self.roster.remove(self[index].id, index, |row| self.rows[row.row()].id);
         self[index].id = id;
         self.roster.add(id, index, |row| self.rows[row.row()].id);
     }
 
-    /// Moves a node among the replicas of `master`, or of nobody (`clusterNodeAddSlave`,
-    /// `clusterNodeRemoveSlave`): a master that gets its first replica becomes a target of replica
-    /// migration, one that loses its last is none any more.
+    /// Sets or clears a node's master (`clusterNodeAddSlave`, `clusterNodeRemoveSlave`). A master
+    /// gets MIGRATE_TO when it gains a replica, and loses the flag with its last one.
     pub fn set_master(&mut self, index: PeerIdx, master: Option<PeerIdx>) {
         let old = self[index].master;
         if old == master {
@@ -288,7 +286,7 @@ impl Peers {
         self[index].master = master;
     }
 
-    /// The replicas of a master, in the order in which they were learned.
+    /// The replicas of a master, in the order in which they were added.
     pub fn replicas_of(&self, master: PeerIdx) -> impl Iterator<Item = PeerIdx> + Clone + '_ {
         self.replicas.of(master)
     }
@@ -302,35 +300,35 @@ impl Peers {
         &mut self.cold[index.row()]
     }
 
-    /// A ping was sent to a node; it is pending from then on.
+    /// Sets the time of the pending ping to a node; 0 means none.
     pub fn ping(&mut self, index: PeerIdx, now_ms: u64) {
         self.aged.add(index);
         self.rows[index.row()].ping_sent_ms = now_ms;
     }
 
-    /// The pending ping of a node was answered.
+    /// Records a pong from a node and clears its pending ping.
     pub fn pong(&mut self, index: PeerIdx, now_ms: u64) {
         self.refresh(index, now_ms);
         self.rows[index.row()].ping_sent_ms = 0;
     }
 
-    /// Somebody else had a pong of a node then.
+    /// Sets the time of a node's last pong, leaving any pending ping unchanged.
     pub fn refresh(&mut self, index: PeerIdx, pong_ms: u64) {
         self.aged.add(index);
         self.rows[index.row()].pong_received_ms = pong_ms;
     }
 
-    /// Something came from a node.
+    /// Sets the time at which data was last received from a node.
     pub fn hear(&mut self, index: PeerIdx, now_ms: u64) {
         self.cold[index.row()].data_received_ms = now_ms;
     }
 
-    /// A node says how far it is in its stream.
+    /// Sets a node's reported replication offset.
     pub fn hear_offset(&mut self, index: PeerIdx, offset: u64) {
         self.cold[index.row()].repl_offset = offset;
     }
 
-    /// One flag of a node becomes what it is among `others`; whether it was not.
+    /// Copies `flag` from `others` to a node's flags. Returns whether it changed.
     pub fn copy_flag(&mut self, index: PeerIdx, flag: Flags, others: Flags) -> bool {
         let differs = self[index].flags.any(flag) != others.any(flag);
         if differs {
@@ -355,37 +353,37 @@ impl Peers {
         self.cold_mut(index).slots = slots;
     }
 
-    /// Whether these are the slots of a node; see [`SlotSet::is_or_becomes`].
+    /// Whether a node owns exactly `slots`; see [`SlotSet::is_or_becomes`].
     pub fn serves_just(&mut self, index: PeerIdx, slots: &SlotSet) -> bool {
         self.cold(index).slots.shares_with(slots) || self.cold_mut(index).slots.is_or_becomes(slots)
     }
 
-    /// The master whose slots a node serves: itself, or its master; `None` if that is not known.
+    /// The master of a node's shard: the node itself, or its master; `None` if unknown.
     pub fn shard_master(&self, index: PeerIdx) -> Option<PeerIdx> {
         if self[index].is_master() { Some(index) } else { self[index].master }
     }
 
-    /// How many rows there are, those of forgotten nodes included.
+    /// The number of allocated rows, including free ones.
     pub fn rows(&self) -> usize {
         self.rows.len()
     }
 
-    /// A number that is another one after each change, unless only times of messages changed.
+    /// A counter that increases with every change, except to heartbeat times and offsets.
     pub fn version(&self) -> u64 {
         self.version
     }
 
-    /// The rows that may have changed since nodes.conf was written.
+    /// The rows that may have changed since nodes.conf was saved.
     pub fn changed(&self) -> impl Iterator<Item = PeerIdx> + '_ {
         self.changed.iter()
     }
 
-    /// Those of which the times of ping and pong may have.
+    /// The rows whose ping or pong time may have changed since nodes.conf was saved.
     pub fn aged(&self) -> impl Iterator<Item = PeerIdx> + '_ {
         self.aged.iter()
     }
 
-    /// nodes.conf was written.
+    /// Clears both dirty sets, after nodes.conf was saved.
     pub fn all_kept(&mut self) {
         self.changed.clear();
         self.aged.clear();
@@ -396,12 +394,13 @@ impl Peers {
         self.version += 1;
     }
 
-    /// A message that tells of others begins.
+    /// Starts a new gossip section, which resets the duplicate detection of `tell`.
     pub fn begin_telling(&mut self) {
         self.telling = self.telling.wrapping_add(1);
     }
 
-    /// The message tells of the node at this place among the rows in use, if it may.
+    /// Classifies the node at a position of `indices` for the current gossip section, and marks it
+    /// as included if it is eligible.
     pub fn tell(&mut self, place: usize) -> Telling<'_> {
         let index = self.live[place];
         let peer = &mut self.rows[index.row()];

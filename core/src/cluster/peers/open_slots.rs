@@ -1,14 +1,14 @@
-//! Open slots: those that this node is about to give away, or to take.
+//! Open slots: those that this node is migrating or importing.
 //!
-//! The problem: the keys of a slot move one by one, and until the last one has moved nobody can say
-//! of the whole slot where its keys are. The idea: the owner stays the owner, and marks the slot
-//! *migrating*; the node that will have it marks it *importing*. Both marks are notes that a person
-//! makes at two nodes, which know nothing of each other's: no message carries them.
+//! The problem: the keys of a slot move one by one, so until the last has moved, no single node has
+//! them all. The idea: the owner stays the owner and marks the slot *migrating*; the target marks
+//! it *importing*. An operator sets both marks, and each is local to its node: no message carries
+//! them.
 //!
 //! The rule (Redis 7.0, `cluster.h: clusterState`; `cluster.c: clusterCloseAllSlots,
-//! clusterDelNode, clusterGenNodeDescription`): the marks last until somebody closes them, or the
+//! clusterDelNode, clusterGenNodeDescription`): the marks last until a command clears them, the
 //! node becomes a replica, or the other node is forgotten. They are shown on this node's own line
-//! of CLUSTER NODES and kept in nodes.conf; a slot with both marks shows as migrating only.
+//! of CLUSTER NODES and saved in nodes.conf; a slot with both marks shows as migrating only.
 
 use std::collections::BTreeMap;
 
@@ -17,15 +17,17 @@ use serde::{Deserialize, Serialize};
 use super::PeerIdx;
 use crate::words::Slot;
 
-/// What an open slot is open for, and the node at the other side.
+/// The migration state of an open slot; `P` identifies the other node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Open<P> {
+    /// The slot is migrating to this target node.
     MigratingTo(P),
+    /// The slot is being imported from this source node.
     ImportingFrom(P),
 }
 
 impl<P> Open<P> {
-    /// The same, with another name for the other side.
+    /// Maps the identifier of the other node.
     pub fn map<Q>(self, name: impl FnOnce(P) -> Q) -> Open<Q> {
         match self {
             Open::MigratingTo(peer) => Open::MigratingTo(name(peer)),
@@ -34,29 +36,29 @@ impl<P> Open<P> {
     }
 }
 
-/// The marks of one node.
+/// The slots that one node is migrating or importing.
 #[derive(Clone, Debug, Default)]
 pub(in crate::cluster) struct OpenSlots {
-    /// To whom each of these slots goes.
+    /// The target of each migrating slot (`migrating_slots_to`).
     pub migrating: BTreeMap<Slot, PeerIdx>,
-    /// From whom each of these comes.
+    /// The source of each importing slot (`importing_slots_from`).
     pub importing: BTreeMap<Slot, PeerIdx>,
 }
 
 impl OpenSlots {
-    /// Takes back every mark that names a node.
+    /// Closes all slots that are migrating to or importing from `peer`.
     pub fn forget(&mut self, peer: PeerIdx) {
         self.migrating.retain(|_, &mut to| to != peer);
         self.importing.retain(|_, &mut from| from != peer);
     }
 
-    /// The nodes at the other sides.
+    /// The target or source node of every open slot, mutably.
     pub fn other_sides(&mut self) -> impl Iterator<Item = &mut PeerIdx> {
         let (migrating, importing) = (self.migrating.iter_mut(), self.importing.iter_mut());
         migrating.chain(importing).map(|(_, other)| other)
     }
 
-    /// What is open, by slot.
+    /// Iterates over the open slots in ascending order. Migrating wins if a slot has both marks.
     pub fn iter(&self) -> impl Iterator<Item = (Slot, Open<PeerIdx>)> + '_ {
         let importing =
             self.importing.iter().map(|(&slot, &from)| (slot, Open::ImportingFrom(from)));

@@ -1,21 +1,20 @@
-//! Who replicates whom: the replicas of each master, in the order in which they were learned.
+//! The replica list of each master, in insertion order.
 //!
-//! The idea: nobody replicates two masters, so each row has room for one neighbour, and the
-//! replicas of a master are a chain through their own rows. A million beliefs of a cluster of a
-//! thousand then need no list each.
+//! A replica has only one master, so the lists are intrusive linked lists through the rows of the
+//! peer table. This avoids an allocation for each of the million rows in a cluster of a thousand.
 
 use super::PeerIdx;
 
 #[derive(Clone, Debug, Default)]
 pub(in crate::cluster) struct Replicas(Vec<Link>);
 
-/// The place of one row: as a master, and as a replica.
+/// One row's list pointers, as a master and as a replica.
 #[derive(Clone, Copy, Debug, Default)]
 struct Link {
-    /// Of its own replicas.
+    /// The head of this node's own replica list.
     first: Option<PeerIdx>,
     last: Option<PeerIdx>,
-    /// The next replica of its master.
+    /// The next replica of the same master.
     next: Option<PeerIdx>,
 }
 
@@ -24,7 +23,7 @@ impl Replicas {
         std::iter::successors(self.link(master).first, |&replica| self.link(replica).next)
     }
 
-    /// Adds one that replicates nobody.
+    /// Appends `replica`, which must not be in any list, to a master's list.
     pub fn add(&mut self, master: PeerIdx, replica: PeerIdx) {
         self.link_mut(replica).next = None;
         match self.link_mut(master).last.replace(replica) {
@@ -33,7 +32,7 @@ impl Replicas {
         }
     }
 
-    /// Takes one of this master's out.
+    /// Removes `replica` from a master's list.
     pub fn remove(&mut self, master: PeerIdx, replica: PeerIdx) {
         let next = self.link(replica).next;
         let before = self.of(master).find(|&other| self.link(other).next == Some(replica));
@@ -46,7 +45,7 @@ impl Replicas {
         }
     }
 
-    /// This master is no more.
+    /// Empties the list of a master that is being removed.
     pub fn forget_those_of(&mut self, master: PeerIdx) {
         let link = self.link_mut(master);
         (link.first, link.last) = (None, None);
@@ -70,7 +69,7 @@ mod tests {
     use super::*;
     use crate::words::Dice;
 
-    /// Some thousand moves between a few masters, beside lists.
+    /// Compares thousands of random moves between a few masters with plain vectors.
     #[test]
     fn each_master_has_its_replicas_in_the_order_in_which_they_came() {
         let mut dice = Dice::new(5, "replicas", 0);

@@ -1,31 +1,31 @@
-//! Failure reports: which masters say of which nodes that they fail, and when each last said so.
+//! Failure reports: which masters report which nodes as failing, and when they last did.
 //!
-//! In good weather there are none, which is asked for every gossip entry; so they lie apart from
-//! the peers, in a table that is empty then. What counts as a report is told in `failure`.
+//! A healthy cluster has none, and every gossip entry checks for that. So reports are stored apart
+//! from the peers, in a map that is normally empty.
 
 use std::collections::BTreeMap;
 
 use super::PeerIdx;
 
-/// The reports about all nodes.
+/// The failure reports about all nodes (`clusterNodeFailReport`).
 #[derive(Clone, Debug, Default)]
 pub struct Reports {
-    /// By the node that they are about; nobody has an empty list.
+    /// The reporters and report times (ms) by reported node. No list is empty.
     about: BTreeMap<PeerIdx, Vec<(PeerIdx, u64)>>,
 }
 
 impl Reports {
-    /// Whether there is no report about anybody.
+    /// Whether there are no reports about any node.
     pub fn is_empty(&self) -> bool {
         self.about.is_empty()
     }
 
-    /// How many say that a node fails.
+    /// The number of reports about a node, including expired ones not yet removed.
     pub fn count(&self, about: PeerIdx) -> u64 {
         self.about.get(&about).map_or(0, |reports| reports.len() as u64)
     }
 
-    /// Notes that `by` says so, at `now_ms`; whether it had not said so before.
+    /// Adds or refreshes the report by `by` about a node. Returns whether it is new.
     pub fn add(&mut self, about: PeerIdx, by: PeerIdx, now_ms: u64) -> bool {
         let reports = self.about.entry(about).or_default();
         let known = reports.iter_mut().find(|(reporter, _)| *reporter == by);
@@ -37,7 +37,8 @@ impl Reports {
         is_new
     }
 
-    /// Keeps those reports about a node which are so; how many are gone.
+    /// Keeps the reports about a node that satisfy `is_kept(reporter, time_ms)`. Returns the number
+    /// removed.
     pub fn retain(&mut self, about: PeerIdx, is_kept: impl Fn(PeerIdx, u64) -> bool) -> usize {
         let Some(reports) = self.about.get_mut(&about) else { return 0 };
         let before = reports.len();
@@ -49,7 +50,7 @@ impl Reports {
         before - left
     }
 
-    /// Forgets what a node said of others, and others of it.
+    /// Removes all reports by and about a node.
     pub fn forget(&mut self, member: PeerIdx) {
         self.about.remove(&member);
         self.about.retain(|_, reports| {

@@ -1,37 +1,36 @@
-//! The roster: from a node's id to its row.
+//! A hash index from node id to peer table row.
 //!
-//! The problem: every gossip entry names a node by its id, so nothing is asked more often than
-//! which row that is (Redis 7.0, `cluster.c: clusterLookupNode`, a dict). The idea: ids are random
-//! bits, so their first bits are as good a place in a table as any hash. Whoever finds its place
-//! taken goes to the next free one; at least half of the table is empty.
+//! Every gossip entry identifies its node by id, so this is the most frequent lookup (Redis 7.0,
+//! `cluster.c: clusterLookupNode`, a dict). Ids are random, so their first bits serve as the hash.
+//! Collisions are resolved by linear probing; at least half of the buckets are empty.
 
 use super::PeerIdx;
 use crate::words::NodeId;
 
-/// The rows of all known nodes, each at the place that its id asks for, or close behind.
+/// An open-addressing hash table from node id to peer table row.
 #[derive(Clone, Debug, Default)]
 pub(in crate::cluster) struct Roster {
-    /// As many as a power of two.
+    /// The length is a power of two.
     places: Vec<Place>,
     count: usize,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Place {
-    /// By which the id is told from most others.
+    /// Further bits of the id, which rule out most mismatches without reading the row.
     tag: u16,
     row: Option<PeerIdx>,
 }
 
-/// Where an id wants to be, and its tag.
+/// Returns an id's hash (its first two bytes) and tag (the next two).
 fn home_and_tag(id: NodeId) -> (usize, u16) {
     let [a, b, c, d, ..] = *id.as_bytes();
     (usize::from(u16::from_le_bytes([a, b])), u16::from_le_bytes([c, d]))
 }
 
-/// Throughout, `id_of` tells the id of a row.
+/// In all methods, `id_of` returns the id stored in a row.
 impl Roster {
-    /// The row of a node.
+    /// Returns the row of the node with this id.
     pub fn find(&self, id: NodeId, id_of: impl Fn(PeerIdx) -> NodeId) -> Option<PeerIdx> {
         let mask = self.places.len().checked_sub(1)?;
         let (home, tag) = home_and_tag(id);
@@ -46,7 +45,7 @@ impl Roster {
         }
     }
 
-    /// Adds a node that is not in it.
+    /// Inserts a node, which must not be present.
     pub fn add(&mut self, id: NodeId, row: PeerIdx, id_of: impl Fn(PeerIdx) -> NodeId) {
         if 2 * (self.count + 1) > self.places.len() {
             let larger = vec![Place::default(); (2 * self.places.len()).max(16)];
@@ -68,7 +67,7 @@ impl Roster {
         self.places[at] = Place { tag, row: Some(row) };
     }
 
-    /// Takes a node out; those behind it that could be closer to their homes move up.
+    /// Removes a node, which must be present, using backward-shift deletion.
     pub fn remove(&mut self, id: NodeId, row: PeerIdx, id_of: impl Fn(PeerIdx) -> NodeId) {
         let mask = self.places.len() - 1;
         let mut hole = home_and_tag(id).0 & mask;
@@ -97,7 +96,7 @@ mod tests {
     use super::*;
     use crate::words::Dice;
 
-    /// Some thousand additions and removals, beside a list that is searched from end to end.
+    /// Compares thousands of random insertions and removals with a linear search.
     #[test]
     fn a_roster_finds_who_is_in_it_and_nobody_else() {
         let mut dice = Dice::new(7, "roster", 0);

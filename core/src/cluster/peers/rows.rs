@@ -1,4 +1,4 @@
-//! A set of rows of the table of peers: one bit for each.
+//! A bitset of peer table rows.
 
 use super::PeerIdx;
 

@@ -1,7 +1,7 @@
-//! What is known of few nodes: something is or was wrong with them, or they announce a name.
+//! Rarely used per-peer fields: failure bookkeeping, hostname and shard id.
 //!
-//! In a cluster of a thousand there are a million beliefs, nearly all of which have nothing of this
-//! to tell; so it takes memory only where there is something.
+//! A cluster of a thousand has a million peer entries, and nearly all need none of these fields, so
+//! they are allocated on demand.
 
 use std::sync::Arc;
 
@@ -11,21 +11,21 @@ use crate::words::NodeId;
 pub struct Seldom {
     pub fail_time_ms: u64,
     pub voted_time_ms: u64,
-    /// Since when this node, when it last looked for masters without replicas, held it for one.
+    /// When this master was first seen orphaned, in ms, as of the last replica migration check.
     pub orphaned_ms: Option<u64>,
-    /// Whether the last link to it ended without being restored.
+    /// Whether the outbound link was lost and has not been restored.
     pub link_lost: bool,
-    /// The count of verdicts at which a missed quorum was last noted.
+    /// The number of failure reports at which `QuorumMissed` was last emitted.
     pub missed_quorum: u64,
-    /// The end of the wait that was last noted for a failed master that answers again, in ms.
+    /// The deadline of the last `FailKept` emitted for this master, in ms.
     pub kept_fail_ms: u64,
-    /// The name that it announces.
+    /// The node's announced hostname.
     pub hostname: Option<Arc<str>>,
-    /// The id of its shard, if shards have ids.
+    /// The node's shard id, in versions that have shard ids.
     pub shard: Option<NodeId>,
 }
 
-/// Of a node with which nothing was ever wrong.
+/// The defaults for a peer that has no extra fields allocated.
 pub static NOTHING: Seldom = Seldom {
     fail_time_ms: 0,
     voted_time_ms: 0,

@@ -1,24 +1,24 @@
-//! The slot table: who, as far as this node knows, owns each slot.
+//! The slot table: the owner of each slot in this node's view.
 //!
 //! The rule (Redis 7.0, `cluster.c: clusterAddSlot, clusterDelSlot`): an owner is kept per slot,
-//! and a bitmap per node; both always agree. A slot whose owner's messages no longer claim it stays
-//! bound to the owner, but is marked *unclaimed*: anybody who claims it may have it. A claim that
-//! is believed takes the mark away. A person who gives the slot to somebody (SETSLOT) does not: it
-//! is another's for the asking, even if it is this node's own by then.
+//! and a bitmap per node; both always agree. A slot that its owner's messages no longer claim stays
+//! bound to the owner, but is marked *unclaimed*: any claim to it wins. An accepted claim clears
+//! the mark. CLUSTER SETSLOT does not, so any node can still take the slot, even if it now belongs
+//! to this node.
 
 use std::sync::Arc;
 
 use super::{Flags, MYSELF, PeerIdx, Peers};
 use crate::words::{SLOT_COUNT, Slot, SlotSet};
 
-/// The owner of each slot. Shared until it changes: only failovers and reconfigurations do that.
+/// The owner of each slot. Copy-on-write: only failovers and reconfigurations change it.
 #[derive(Clone, Debug)]
 pub struct SlotTable {
     owners: Arc<[Option<PeerIdx>]>,
-    /// Those that their owners' own messages no longer claim.
+    /// The slots that their owners no longer claim in their messages.
     pub unclaimed: SlotSet,
     assigned: u16,
-    /// Slots that this node's shard served until lately: their shard channels are to be closed.
+    /// Slots removed from this node's shard whose shard channels are still to be unsubscribed.
     left: SlotSet,
 }
 
@@ -40,8 +40,8 @@ impl SlotTable {
         self.assigned
     }
 
-    /// Binds a slot to a node, taking it from the owner that it had. A node that gets its first
-    /// slot while some master has replicas becomes a target of replica migration
+    /// Assigns a slot to a node, replacing any previous owner. A node that gets its first slot
+    /// while some master has replicas becomes a target of replica migration
     /// (`clusterNodeSetSlotBit`).
     pub fn bind(&mut self, peers: &mut Peers, slot: Slot, owner: PeerIdx) {
         self.free(peers, slot);
@@ -54,8 +54,8 @@ impl SlotTable {
         }
     }
 
-    /// Binds slots to a node that has none of them. In a failover, all slots of one node go to
-    /// another one: then the set changes hands as a whole.
+    /// Assigns slots to a node that has none of them. Has a fast path for a failover, where all
+    /// slots of one node move together.
     pub fn bind_all(&mut self, peers: &mut Peers, slots: &SlotSet, owner: PeerIdx) {
         let Some(first) = slots.iter().next() else { return };
         match self.owner(first).filter(|&old| peers.cold(old).slots().same(slots)) {
@@ -70,7 +70,7 @@ impl SlotTable {
         peers.set_slots(owner, peers.cold(owner).slots().with(slots));
     }
 
-    /// Leaves a slot without an owner.
+    /// Unassigns a slot (`clusterDelSlot`).
     pub fn free(&mut self, peers: &mut Peers, slot: Slot) {
         let Some(owner) = self.owner(slot) else { return };
         Arc::make_mut(&mut self.owners)[slot.index()] = None;
@@ -81,12 +81,13 @@ impl SlotTable {
         }
     }
 
-    /// The slots that left this node's shard since this was last asked, if any did.
+    /// Takes the slots removed from this node's shard since the last call; `None` if there are
+    /// none.
     pub fn take_left(&mut self) -> Option<SlotSet> {
         (!self.left.is_empty()).then(|| std::mem::take(&mut self.left))
     }
 
-    /// Leaves all slots of a node without an owner.
+    /// Unassigns all slots of a node (`clusterDelNodeSlots`).
     pub fn free_all_of(&mut self, peers: &mut Peers, owner: PeerIdx) {
         let slots = peers.cold(owner).slots().clone();
         if slots.is_empty() {
@@ -105,7 +106,7 @@ impl SlotTable {
         slots.iter().for_each(|slot| owners[slot.index()] = owner);
     }
 
-    /// The first slot without an owner; mostly there is none.
+    /// The first slot without an owner; O(1) if all are assigned.
     pub fn first_unassigned(&self) -> Option<Slot> {
         if self.assigned == SLOT_COUNT {
             return None;
@@ -113,7 +114,7 @@ impl SlotTable {
         Slot::all().find(|&slot| self.owner(slot).is_none())
     }
 
-    /// Runs of consecutive slots with one owner, ascending.
+    /// The maximal slot ranges with one owner, as (first, last, owner), ascending.
     pub fn runs(&self) -> Vec<(Slot, Slot, PeerIdx)> {
         let mut runs: Vec<(Slot, Slot, PeerIdx)> = Vec::new();
         for slot in Slot::all() {

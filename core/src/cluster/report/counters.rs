@@ -3,7 +3,7 @@
 use crate::cluster::calm::Exchanged;
 use crate::port::bus::Kind;
 
-/// A number for each kind of message, in their order.
+/// One counter per bus message type, indexed by `Kind`.
 pub(in crate::cluster) type Counts = [u64; Kind::ALL.len()];
 
 /// Message counters of one node.
@@ -14,7 +14,7 @@ pub struct Counters {
 }
 
 impl Counters {
-    /// Counts pings and pongs that others have exchanged for this node.
+    /// Adds the pings and pongs exchanged during a fast-forward.
     pub(in crate::cluster) fn add(&mut self, exchanged: &Exchanged) {
         for kind in [Kind::Ping as usize, Kind::Pong as usize] {
             self.sent[kind] += u64::from(exchanged.sent[kind]);

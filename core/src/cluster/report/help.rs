@@ -1,4 +1,4 @@
-//! CLUSTER HELP: the text crosses the wire, so it is that of Redis 7.0, line by line.
+//! The text of CLUSTER HELP. Clients see it, so it matches Redis 7.0 line by line.
 
 pub(in crate::cluster) const CLUSTER: &str = "\
 CLUSTER <subcommand> [<arg> [value] [opt] ...]. Subcommands are:

@@ -9,7 +9,7 @@ use crate::data::Reply;
 use crate::port::bus::{Health, Kind};
 use crate::server::Server;
 
-/// The state of the cluster as this node sees it, and its message counters.
+/// Builds the CLUSTER INFO reply: the cluster state in this node's view, and its message counters.
 pub(in crate::cluster) fn info(member: &Member, server: &Server) -> Reply {
     let mut text = String::new();
     let mut line = |name: &str, value: &dyn std::fmt::Display| {
@@ -44,7 +44,7 @@ pub(in crate::cluster) fn info(member: &Member, server: &Server) -> Reply {
         line(&format!("cluster_stats_messages_{way}"), &counts.iter().sum::<u64>());
     }
     if server.profile().info_counts_failures {
-        // How long messages are is not known.
+        // Message sizes are not simulated.
         for name in ["", "pubsub_", "module_"] {
             line(&format!("cluster_stats_{name}bytes_sent"), &0);
             line(&format!("cluster_stats_{name}bytes_received"), &0);
@@ -54,13 +54,13 @@ pub(in crate::cluster) fn info(member: &Member, server: &Server) -> Reply {
     Reply::verbatim(text)
 }
 
-/// How many nodes have a flag, of those of which something holds.
+/// Counts the known nodes that have `flag` and satisfy the predicate.
 fn count(member: &Member, flag: Flags, holds: fn(&Peer) -> bool) -> usize {
     let peers = member.peers.indices().iter().map(|&index| &member.peers[index]);
     peers.filter(|peer| peer.flags.any(flag) && holds(peer)).count()
 }
 
-/// The slots whose owners are PFAIL, and FAIL.
+/// The numbers of slots whose owner is flagged PFAIL and FAIL, in this order.
 fn suspected_slots(member: &Member) -> (u64, u64) {
     let mut sums = (0, 0);
     for &index in member.peers.indices() {

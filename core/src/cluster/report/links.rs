@@ -6,7 +6,7 @@ use crate::data::Reply;
 use crate::server::Server;
 use crate::words::{ConnId, NodeId};
 
-/// The links of every peer: the one that this node opened, then the one that the peer did.
+/// Builds the CLUSTER LINKS reply: each peer's outbound link, then its inbound link.
 pub(in crate::cluster) fn links(member: &Member, server: &Server) -> Reply {
     let mut list = Vec::new();
     for &index in member.peers.indices() {
@@ -17,9 +17,9 @@ pub(in crate::cluster) fn links(member: &Member, server: &Server) -> Reply {
     Reply::Array(list)
 }
 
-/// One link. What is sent leaves at once here, so the buffers are as Redis shows those of a link
-/// that has been idle since its last tick: empty, and given back. A link that is not up yet waits
-/// for nothing.
+/// Describes one link. Sends are instantaneous here, so the buffers are those of a link that has
+/// been idle since the last cron run: empty and shrunk. A link that is still connecting has no
+/// events.
 fn describe(member: &Member, id: NodeId, conn: ConnId, server: &Server) -> Option<Reply> {
     let (direction, created_ms, events) = match *member.links.get(conn)? {
         Link::ToPeer { created_ms, state: LinkState::Up, .. } => ("to", created_ms, "r"),

@@ -1,4 +1,4 @@
-//! Reports: what a node says of its beliefs, in the words of Redis.
+//! The replies of the CLUSTER subcommands that report a node's view.
 //!
 //! One file per reply; the fields and their order are those of Redis 7.0.
 
@@ -22,7 +22,7 @@ use super::Member;
 use super::peers::{MYSELF, PeerIdx};
 use crate::server::Server;
 
-/// The replication offset of a node, as this one knows it.
+/// A node's replication offset in this node's view.
 fn offset_of(member: &Member, index: PeerIdx, server: &Server) -> u64 {
     match index {
         MYSELF => server.replication().offset(),

@@ -8,7 +8,7 @@ use crate::data::Reply;
 use crate::server::Server;
 use crate::words::ConnId;
 
-/// The flags that are shown, in the order in which they are.
+/// The flags shown in CLUSTER NODES, in output order.
 const FLAG_NAMES: [(Flags, &str); 8] = [
     (Flags::MYSELF, "myself"),
     (Flags::MASTER, "master"),
@@ -20,7 +20,7 @@ const FLAG_NAMES: [(Flags, &str); 8] = [
     (Flags::NOFAILOVER, "nofailover"),
 ];
 
-/// One line for each node that is known.
+/// Builds the CLUSTER NODES reply: one line per known node.
 pub(in crate::cluster) fn nodes(member: &Member, client: ConnId, server: &Server) -> Reply {
     let mut text = String::new();
     for &index in member.peers.indices() {
@@ -30,7 +30,7 @@ pub(in crate::cluster) fn nodes(member: &Member, client: ConnId, server: &Server
     Reply::verbatim(text)
 }
 
-/// The same line, without its end, for each replica of a master.
+/// Builds the CLUSTER REPLICAS reply: the CLUSTER NODES line of each replica of `master`.
 pub(in crate::cluster) fn replicas(
     member: &Member,
     master: PeerIdx,
@@ -60,7 +60,7 @@ pub(in crate::cluster) fn flag_names(flags: Flags) -> String {
     if names.is_empty() { "noflags".to_owned() } else { names.join(",") }
 }
 
-/// The flags of these names; nothing if one is not known.
+/// Parses a comma-separated list of flag names; `None` if one is unknown.
 pub(in crate::cluster) fn flags_named(names: &str) -> Option<Flags> {
     let mut flags = Flags::NONE;
     for name in names.split(',').filter(|name| *name != "noflags") {

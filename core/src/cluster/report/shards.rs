@@ -7,8 +7,9 @@ use crate::data::Reply;
 use crate::server::Server;
 use crate::words::ConnId;
 
-/// One shard for each master that is known, its own node first. If shards have ids, a master that
-/// was succeeded, and does not know it yet, belongs to the shard of its heir.
+/// Builds the CLUSTER SHARDS reply: one shard per known master, listed before its replicas. With
+/// shard ids, a replaced master that has not yet become a replica is listed in its successor's
+/// shard.
 pub(in crate::cluster) fn shards(member: &Member, client: ConnId, server: &Server) -> Reply {
     let known = member.peers.indices().iter().copied();
     let masters: Vec<PeerIdx> = known.filter(|&index| member.peers[index].is_master()).collect();

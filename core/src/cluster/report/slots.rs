@@ -8,7 +8,8 @@ use crate::server::Endpoint;
 use crate::server::Server;
 use crate::words::ConnId;
 
-/// Each run of slots with its master and those replicas that are not failed and have data.
+/// Builds the CLUSTER SLOTS reply: each slot range with its master and the replicas that are not
+/// FAIL and have a nonzero offset.
 pub(in crate::cluster) fn slots(member: &Member, client: ConnId, server: &Server) -> Reply {
     let runs = member.slots.runs().into_iter().map(|(first, last, owner)| {
         let bound = |slot: crate::words::Slot| Reply::Integer(i64::from(slot.number()));
@@ -23,7 +24,7 @@ pub(in crate::cluster) fn slots(member: &Member, client: ConnId, server: &Server
     Reply::Array(runs.collect())
 }
 
-/// One node: its preferred endpoint, and in the last element the others that are known.
+/// Describes one node: preferred endpoint, port, id, and a map of its other known endpoints.
 fn describe(member: &Member, index: PeerIdx, client: ConnId, server: &Server) -> Reply {
     let peer = &member.peers[index];
     let preferred = server.config().preferred_endpoint;

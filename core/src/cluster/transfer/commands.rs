@@ -1,4 +1,4 @@
-//! The commands about slots that move at once, and the one that the nodes use among themselves.
+//! The CLUSTER subcommands for atomic slot migration, including the internal SYNCSLOTS.
 
 use bytes::Bytes;
 
@@ -39,7 +39,7 @@ pub(in crate::cluster) const ROWS: &[MemberRow] = &[
     },
 ];
 
-/// As many digits an id has.
+/// The length of a node id, in hex digits.
 const ID_LEN: usize = 40;
 
 const fn since_9(spec: Spec) -> Spec {
@@ -94,7 +94,7 @@ fn migrate_slots(member: &mut Member, _: ConnId, args: &[Bytes], server: &mut Se
     Ok(Reply::ok())
 }
 
-/// The ranges at the beginning of some words, and the words behind them.
+/// Parses the leading slot ranges of the arguments, and returns them with the remaining arguments.
 fn read_ranges(mut words: &[Bytes]) -> Result<(Ranges, &[Bytes]), Reply> {
     let mut ranges: Ranges = Vec::new();
     while let [first, rest @ ..] = words
@@ -125,7 +125,7 @@ fn overlap(one: &(Slot, Slot), other: &(Slot, Slot)) -> bool {
     one.0 <= other.1 && other.0 <= one.1
 }
 
-/// Only slots of this node may go, and none that goes already.
+/// Checks that this node owns all the slots and is not already exporting any of them.
 fn unless_moving(member: &Member, ranges: &[(Slot, Slot)]) -> Result<(), Reply> {
     let all =
         || Slot::all().filter(|slot| ranges.iter().any(|range| overlap(range, &(*slot, *slot))));
@@ -167,8 +167,8 @@ fn cancel(member: &mut Member, _: ConnId, _: &[Bytes], server: &mut Server) -> R
     if cancelled == 0 { error("No migrations ongoing") } else { Ok(Reply::ok()) }
 }
 
-/// What the source says: which slots shall go, the calls that make their keys, and at last that the
-/// slots are this node's.
+/// CLUSTER SYNCSLOTS, sent by the source: ESTABLISH announces the slots, CALL carries a command
+/// that restores a key, and FAILOVER-GRANTED hands the slots over.
 fn sync_slots(member: &mut Member, conn: ConnId, args: &[Bytes], server: &mut Server) -> Replied {
     match &args[2..] {
         [word, from, source, called, name, slots, ranges @ ..]

@@ -1,4 +1,4 @@
-//! One move of slots, as either side knows it.
+//! Slot migration jobs, on the source or the target.
 
 use bytes::Bytes;
 
@@ -6,10 +6,10 @@ use super::FIRST_WORDS;
 use crate::data::Reply;
 use crate::words::{ConnId, NodeId, Slot, slot_of_key};
 
-/// How many are remembered (`cluster-slot-migration-log-max-len`).
+/// The number of jobs kept in the history (`cluster-slot-migration-log-max-len`).
 const KEPT: usize = 1_000;
 
-/// The first and the last slot of each range.
+/// Inclusive slot ranges, as (first, last).
 pub(super) type Ranges = Vec<(Slot, Slot)>;
 
 #[derive(Clone, Debug)]
@@ -20,23 +20,23 @@ pub(super) struct Job {
     pub target: NodeId,
     pub part: Part,
     pub state: State,
-    /// Why it failed.
+    /// The error message of a failed job.
     message: String,
     begun_s: u64,
     changed_s: u64,
 }
 
-/// What this node does in it.
+/// Whether this node exports or imports the slots, with the state of that side.
 #[derive(Clone, Debug)]
 pub(super) enum Part {
     Export {
         conn: ConnId,
-        /// When the source goes on serving if it has not heard of the new owner.
+        /// When the write pause ends if the source has not seen the new owner, in ms.
         ends_ms: u64,
     },
     Import {
         from: ConnId,
-        /// What was received so far.
+        /// The commands received so far, applied when the failover is granted.
         calls: Vec<Vec<Bytes>>,
     },
 }
@@ -99,7 +99,8 @@ impl Job {
         matches!(self.part, Part::Export { conn, .. } if conn == on)
     }
 
-    /// Keeps a call for the end of the move. It may only make a key of these slots.
+    /// Buffers a command until the import ends. Returns `None` unless it is RESTORE or HPEXPIREAT
+    /// on a key in the job's slots.
     pub fn keep(&mut self, call: &[Bytes]) -> Option<()> {
         let [name, key, ..] = call else { return None };
         let slot = slot_of_key(key);
@@ -119,7 +120,7 @@ impl Job {
         self.enter(State::Failed, now_s);
     }
 
-    /// What the source says first.
+    /// Builds the CLUSTER SYNCSLOTS ESTABLISH command that opens the migration.
     pub fn request(&self) -> Vec<Bytes> {
         let words =
             ["ESTABLISH", "SOURCE", &self.source.to_string(), "NAME", &self.name.to_string()]
@@ -156,7 +157,7 @@ impl Job {
     }
 }
 
-/// All moves of slots that a node knows of, the newest first.
+/// A node's slot migration jobs, newest first.
 #[derive(Clone, Debug, Default)]
 pub(in crate::cluster) struct Jobs {
     list: Vec<Job>,
@@ -165,12 +166,12 @@ pub(in crate::cluster) struct Jobs {
 }
 
 impl Jobs {
-    /// Whether any is under way, or has just ended.
+    /// Whether any job is in progress, or has an export connection still to close.
     pub(in crate::cluster) fn are_busy(&self) -> bool {
         !self.open.is_empty() || self.list.iter().any(|job| !job.state.is_over())
     }
 
-    /// What is being done with a slot, if it moves.
+    /// Returns "export" or "import" if a job in progress includes the slot.
     pub(in crate::cluster) fn operation_on(&self, slot: Slot) -> Option<&'static str> {
         let under_way = self.list.iter().filter(|job| !job.state.is_over());
         let job = under_way.into_iter().find(|job| job.slots().any(|one| one == slot))?;
@@ -208,7 +209,7 @@ impl Jobs {
         self.under_way().find(|job| matches!(job.part, Part::Import { from, .. } if from == on))
     }
 
-    /// The connections on which nothing is under way any more.
+    /// Removes and returns the export connections whose jobs have finished.
     pub(super) fn take_ended(&mut self) -> Vec<ConnId> {
         let list = &self.list;
         let is_used =

@@ -1,6 +1,6 @@
-//! Which replica becomes the master.
+//! Selection of the replica to promote.
 //!
-//! The rule (Redis 7.0, `sentinel.c: sentinelSelectSlave`). A replica is fit if:
+//! The rule (Redis 7.0, `sentinel.c: sentinelSelectSlave`). A replica is eligible if:
 //! 1. it is connected, not SDOWN, and has answered a ping in the last five seconds;
 //! 2. its `replica-priority` is not 0;
 //! 3. its INFO is at most five seconds old, or 30 while the master is not SDOWN;
@@ -17,7 +17,8 @@ use crate::sentinel::myself::Turn;
 const FRESH_MS: u64 = 5 * PING_MS;
 
 impl Group {
-    /// The place of the best replica, if any is fit.
+    /// The index of the best replica to promote (`sentinelSelectSlave`); `None` if none is
+    /// eligible.
     pub(super) fn best_replica(&self, turn: &Turn) -> Option<usize> {
         let fit = self.places(Kind::Replica).filter(|&at| self.is_fit(&self.instances[at], turn));
         fit.min_by_key(|&at| {

@@ -1,9 +1,8 @@
-//! What clients and views see of a group.
+//! Descriptions of a group's instances, for replies, events and views.
 //!
 //! The rule (Redis 7.0, `sentinel.c: addReplySentinelRedisInstance, sentinelInfoCommand,
-//! sentinelEvent`): a master has the name that it was given, a replica is called by its address,
-//! and a Sentinel by its id. How we differ: lists have the order in which the instances were found,
-//! where Redis has the order of a hash table.
+//! sentinelEvent`): a master is named as configured, a replica by its address, and a Sentinel by
+//! its id. How we differ: lists are in discovery order, where Redis uses hash table order.
 
 use super::{Group, MASTER};
 use crate::data::Reply;
@@ -12,12 +11,12 @@ use crate::sentinel::instance::{Fields, Instance, Kind};
 use crate::sentinel::myself::Turn;
 use crate::words::{Addr, ConnId};
 
-/// What a Sentinel believes of one instance. Times are in milliseconds of its clock.
+/// A Sentinel's view of one instance. Times are in milliseconds of the Sentinel's clock.
 #[derive(Clone, Copy, Debug)]
 pub struct Sighting {
     pub addr: Addr,
     pub kind: Kind,
-    /// The master of its group, and the epoch of the failover that chose it.
+    /// The address of the master of the instance's group.
     pub master: Addr,
     pub config_epoch: u64,
     pub down: Down,
@@ -49,7 +48,7 @@ impl Group {
         })
     }
 
-    /// Its line in INFO.
+    /// The group's `masterN` line in INFO.
     pub fn summary(&self, client: ConnId, turn: &mut Turn) -> String {
         let status = match self.down(self.master()) {
             Down::No => "ok",
@@ -74,7 +73,8 @@ impl Group {
         Reply::Array(self.places(kind).map(|at| self.describe(at, client, turn)).collect())
     }
 
-    /// An alert whose message names an instance and its master.
+    /// Builds an event whose message names the instance at index `at` and its master, as
+    /// `sentinelEvent` does.
     pub(super) fn alert(&self, signal: Signal, at: usize) -> Alert {
         let named = |instance: &Instance| {
             let Addr { ip, port, .. } = instance.addr();

@@ -1,4 +1,4 @@
-//! Which Sentinel leads a failover.
+//! Election of the Sentinel that leads a failover.
 //!
 //! The problem: two leaders could promote two replicas. The idea: each attempt has an epoch, each
 //! Sentinel has one vote in an epoch, and a leader needs a majority.
@@ -7,7 +7,7 @@
 //! sentinelGetLeader, sentinelFailoverWaitStart`):
 //! 1. A Sentinel that sees ODOWN begins a new epoch and asks for votes. After an attempt, or a vote
 //!    for another Sentinel, it first waits for twice `failover-timeout` and up to a second more.
-//! 2. The first candidate that asks in an epoch gets the vote, even if the master seems well.
+//! 2. The first candidate that asks in an epoch gets the vote, even if the master seems healthy.
 //! 3. A leader needs a majority of all known Sentinels, and at least `quorum` votes.
 //! 4. A candidate gives up after ten seconds, or after `failover-timeout` if this is shorter.
 
@@ -30,13 +30,15 @@ pub struct Vote {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Election {
     vote: Vote,
-    /// When the last attempt began in which this Sentinel took part.
+    /// When this Sentinel last started a failover or voted for another, plus jitter
+    /// (`failover_start_time`).
     attempt_ms: Option<u64>,
     has_told_delay: bool,
 }
 
 impl Election {
-    /// All that must never be forgotten: in which epoch the last vote was given.
+    /// Returns a fresh election state that keeps only the epoch of the last vote, which must never
+    /// be lost.
     pub fn renewed(&self) -> Election {
         Election { vote: Vote { leader: None, epoch: self.vote.epoch }, ..Election::default() }
     }
@@ -48,7 +50,8 @@ impl Election {
 }
 
 impl Group {
-    /// Rule 1.
+    /// Starts a failover if the master is ODOWN and the last attempt is old enough
+    /// (`sentinelStartFailoverIfNeeded`, rule 1).
     pub(super) fn consider_failover(&mut self, turn: &mut Turn) {
         if !self.quorum.is_reached() || self.failover.is_some() {
             return;
@@ -65,7 +68,8 @@ impl Group {
         }
     }
 
-    /// Rule 2. Returns the last vote, which may be for another candidate.
+    /// Votes for `candidate` unless this Sentinel has voted in `epoch` or is past it
+    /// (`sentinelVoteLeader`, rule 2). Returns the last vote, which may be for another candidate.
     pub fn vote(&mut self, candidate: &str, epoch: u64, turn: &mut Turn) -> Vote {
         turn.hear_epoch(epoch);
         if self.election.vote.epoch < epoch && turn.epoch() == epoch {
@@ -83,7 +87,8 @@ impl Group {
         self.election.vote.clone()
     }
 
-    /// Rules 3 and 4: this Sentinel votes for itself, and counts. `None` while it has to wait.
+    /// Votes for this Sentinel and counts the votes (rules 3 and 4). Returns the `Elected` or
+    /// `NotElected` event; `None` while undecided.
     pub(super) fn count_votes(
         &mut self,
         epoch: u64,

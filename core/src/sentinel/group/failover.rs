@@ -1,10 +1,10 @@
-//! The stages of a failover, at the Sentinel that leads it.
+//! The failover state machine of the leading Sentinel.
 //!
-//! The rule (Redis 7.0, `sentinel.c: sentinelFailoverStateMachine`): each tick takes at most one
-//! step. The leader chooses a replica and tells it to follow nobody. The promotion counts only when
-//! the INFO of the replica shows it. From then on, the leader names the new master to clients and
-//! in its hellos, and it cannot give up any more. Before that, it gives up if a stage takes longer
-//! than `failover-timeout`. SENTINEL FAILOVER needs no ODOWN and no votes.
+//! The rule (Redis 7.0, `sentinel.c: sentinelFailoverStateMachine`): each timer run takes at most
+//! one step. The leader selects a replica and sends it SLAVEOF NO ONE. The promotion counts only
+//! when the replica's INFO shows it. From then on, the leader reports the new master to clients and
+//! in its hellos, and can no longer abort. Before that, it aborts if a state lasts longer than
+//! `failover-timeout`. SENTINEL FAILOVER needs no ODOWN and no votes.
 
 use super::{Group, MASTER};
 use crate::data::Reply;
@@ -21,14 +21,15 @@ pub(super) struct Failover {
     stage_since_ms: u64,
 }
 
-/// What allows a Sentinel to lead.
+/// What started a failover: ODOWN, which needs an election, or SENTINEL FAILOVER, which does not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Mandate {
     Votes,
     Command,
 }
 
-/// The later stages have the place of the chosen replica.
+/// The state of a failover (`SENTINEL_FAILOVER_STATE_*`). Later states hold the index of the
+/// selected replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stage {
     Election,
@@ -61,7 +62,8 @@ impl Failover {
 }
 
 impl Group {
-    /// The master that this Sentinel names to others.
+    /// The master address reported to clients and in hellos: the promoted replica's once its
+    /// promotion is confirmed (`sentinelGetCurrentMasterAddress`).
     pub fn announced(&self) -> Addr {
         match self.failover.map(|failover| failover.stage) {
             Some(Stage::Reconf(at) | Stage::Over(at)) => self.instances[at].addr(),
@@ -69,7 +71,7 @@ impl Group {
         }
     }
 
-    /// SENTINEL FAILOVER.
+    /// Runs SENTINEL FAILOVER: starts a failover without ODOWN or votes.
     pub fn force_failover(&mut self, turn: &mut Turn) -> Reply {
         if self.failover.is_some() {
             return Reply::error("INPROG Failover already in progress");
@@ -83,7 +85,7 @@ impl Group {
         Reply::ok()
     }
 
-    /// The place of the replica that this Sentinel promotes.
+    /// The index of the replica selected for promotion in the current failover.
     pub(super) fn chosen(&self) -> Option<usize> {
         match self.failover?.stage {
             Stage::Election | Stage::Choice => None,
@@ -152,7 +154,8 @@ impl Group {
         }
     }
 
-    /// The chosen replica reports that it is a master.
+    /// Handles the selected replica's INFO reporting the master role: adopts the failover's epoch
+    /// and starts reconfiguring the other replicas.
     pub(super) fn on_promotion(&mut self, at: usize, turn: &mut Turn) {
         let Some(Failover { epoch, stage: Stage::Promotion(_), .. }) = self.failover else {
             return;

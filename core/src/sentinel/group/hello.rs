@@ -1,9 +1,9 @@
-//! Hellos: how Sentinels find each other, and learn of a new master.
+//! Hello messages: how Sentinels discover each other and learn of a new master.
 //!
 //! The rule (Redis 7.0, `sentinel.c: sentinelSendHello, sentinelProcessHelloMessage`): a hello has
-//! the address, the id and the epoch of its sender. It also names a master, with the epoch of the
-//! failover that chose it. An unknown sender replaces a fellow with the same id or address. A
-//! master with a greater epoch replaces the known one.
+//! the address, id and epoch of its sender. It also names a master, with its config epoch. An
+//! unknown sender replaces a known Sentinel with the same id or address. A master with a greater
+//! config epoch replaces the known one.
 
 use super::{Group, MASTER};
 use crate::port::alert::{Figure, Signal};
@@ -60,7 +60,7 @@ impl Group {
         }
     }
 
-    /// The place of the fellow with this id.
+    /// The index of the other Sentinel with this id.
     pub(super) fn fellow(&self, id: &str) -> Option<usize> {
         self.places(Kind::Sentinel).find(|&at| self.instances[at].id() == Some(id))
     }

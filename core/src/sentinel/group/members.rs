@@ -1,8 +1,8 @@
-//! Who belongs to a group: after a failover, a reset, or a restart of the Sentinel.
+//! Changes to a group's instances after a failover, a reset, or a restart of the Sentinel.
 //!
 //! The rule (Redis 7.0, `sentinel.c: sentinelResetMaster, sentinelResetMasterAndChangeAddress,
-//! rewriteConfigSentinelOption`): a Sentinel forgets no replica and no fellow by itself. When the
-//! master changes, the old one counts as a replica, and all that was known of the servers is asked
+//! rewriteConfigSentinelOption`): a Sentinel never forgets a replica or another Sentinel by itself.
+//! When the master changes, the old one becomes a replica, and the state of all servers is polled
 //! anew. A restart keeps the addresses, the settings, and the epochs.
 
 use super::{Group, MASTER, Reconf};
@@ -19,7 +19,7 @@ impl Group {
         turn.tell(self.alert(Signal::Monitor, MASTER).saying(format_args!("quorum {quorum}")));
     }
 
-    /// The group as a new process reads it from the configuration file.
+    /// Returns the group as a restarted Sentinel would load it from its configuration file.
     pub fn restarted(&self, now_ms: u64) -> Group {
         let master = self.announced();
         let mut group = Group::new(self.name.clone(), master, self.settings.clone(), now_ms);
@@ -33,7 +33,7 @@ impl Group {
         group
     }
 
-    /// SENTINEL SET, of one option and its value; the error is the reply.
+    /// Applies one option/value pair of SENTINEL SET; the error is the reply.
     pub fn set(&mut self, pair: &[String], turn: &mut Turn) -> Result<(), Reply> {
         let changed = self.settings.set(&pair[0], pair.get(1))?;
         if changed != Changed::Number {
@@ -49,7 +49,8 @@ impl Group {
         self.disconnect_up_to(Kind::Sentinel, turn);
     }
 
-    /// Forgets all but the address of the master.
+    /// Runs SENTINEL RESET: forgets the replicas, the other Sentinels and any failover, and keeps
+    /// the master's address.
     pub fn reset(&mut self, turn: &mut Turn) {
         self.places(Kind::Sentinel).rev().for_each(|at| self.forget_fellow(at, turn));
         self.begin_anew(self.master().addr(), turn);

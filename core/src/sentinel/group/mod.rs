@@ -1,4 +1,4 @@
-//! A group: one master that a Sentinel watches, its replicas, and the other Sentinels (*fellows*).
+//! A group: one monitored master, its replicas, and the other Sentinels that monitor it.
 //!
 //! | file | concern |
 //! |---|---|
@@ -34,20 +34,20 @@ use reconf::Reconf;
 pub use describe::{Down, Sighting};
 pub(super) use hello::Hello;
 
-/// The place of the master among the instances.
+/// The index of the master in `instances`.
 const MASTER: usize = 0;
 
 #[derive(Clone, Debug)]
 pub(super) struct Group {
     name: String,
     settings: Settings,
-    /// The master, then the replicas, then the fellows.
+    /// The master, then the replicas, then the other Sentinels.
     instances: Vec<Instance>,
-    /// The epoch of the failover that chose this master.
+    /// The epoch of the failover that promoted this master.
     config_epoch: u64,
     quorum: Quorum,
     election: Election,
-    /// The failover that this Sentinel leads, or wants to lead.
+    /// The failover that this Sentinel leads, or seeks election for.
     failover: Option<Failover>,
     reconf: Reconf,
 }
@@ -74,8 +74,8 @@ impl Group {
         &self.instances[MASTER]
     }
 
-    /// Takes in what has happened on a connection, if it is one of this group. Returns the hellos
-    /// of other Sentinels, which may be about any group.
+    /// Handles a connection input if it belongs to one of this group's instances. Returns the
+    /// hellos received from other Sentinels, which may be about any group.
     pub fn on_link(&mut self, input: &Input, turn: &mut Turn) -> Vec<Hello> {
         let mut instances = self.instances.iter_mut().enumerate();
         let found = instances.find_map(|(at, instance)| Some((at, instance.on_link(input, turn)?)));
@@ -92,7 +92,7 @@ impl Group {
         hellos
     }
 
-    /// The places of all instances of a kind.
+    /// The index range of all instances of a kind.
     fn places(&self, kind: Kind) -> std::ops::Range<usize> {
         let first = self.instances.partition_point(|instance| instance.kind() < kind);
         first..self.instances.partition_point(|instance| instance.kind() <= kind)
@@ -106,7 +106,8 @@ impl Group {
         self.places(kind).find(|&at| self.instances[at].addr() == addr)
     }
 
-    /// Adds an instance, and returns its place. Servers keep their places.
+    /// Adds an instance and returns its index. The indices of the master and the replicas do not
+    /// change.
     fn add(&mut self, instance: Instance) -> usize {
         let at = self.places(instance.kind()).end;
         self.instances.insert(at, instance);

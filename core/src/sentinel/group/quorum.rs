@@ -1,12 +1,12 @@
-//! ODOWN: enough Sentinels think that the master is down.
+//! ODOWN: a quorum of Sentinels agrees that the master is down.
 //!
-//! The problem: one Sentinel cannot tell a dead master from a broken path. The idea: it asks the
-//! others. The same question also carries the request for a vote.
+//! The problem: one Sentinel cannot distinguish a dead master from a broken network path. The idea:
+//! it asks the others. The same query also carries the request for a vote.
 //!
 //! The rule (Redis 7.0, `sentinel.c: sentinelCheckObjectivelyDown,
 //! sentinelAskMasterStateToOtherSentinels, sentinelIsQuorumReachable`): while the master is SDOWN,
-//! each fellow is asked once a second. An answer counts for five seconds. The master is ODOWN while
-//! `quorum` Sentinels think that it is down, this one included. ODOWN is not passed on.
+//! every other Sentinel is queried once a second. A reply is valid for five seconds. The master is
+//! ODOWN while `quorum` Sentinels, including this one, consider it down. ODOWN is not propagated.
 
 use std::collections::BTreeMap;
 
@@ -27,7 +27,7 @@ pub(super) struct Quorum {
     reached_ms: Option<u64>,
 }
 
-/// The last answer of a fellow.
+/// Another Sentinel's last reply to SENTINEL IS-MASTER-DOWN-BY-ADDR.
 #[derive(Clone, Debug, Default)]
 struct Opinion {
     at_ms: u64,
@@ -52,7 +52,7 @@ impl Quorum {
         self.opinions.remove(&fellow);
     }
 
-    /// Whether this fellow has said that the master is down.
+    /// Whether the Sentinel at this address currently reports the master as down.
     pub fn includes(&self, fellow: Addr) -> bool {
         self.opinions.get(&fellow).is_some_and(|opinion| opinion.is_down)
     }
@@ -115,7 +115,8 @@ impl Group {
         opinion.vote = Vote { leader: Some(leader.into_owned()), epoch };
     }
 
-    /// SENTINEL CKQUORUM: whether the Sentinels that answer could do a failover.
+    /// Runs SENTINEL CKQUORUM: checks that the reachable Sentinels make both the quorum and a
+    /// majority.
     pub fn readiness(&self) -> Reply {
         let fellows = self.all(Kind::Sentinel).iter();
         let usable = 1 + fellows.filter(|fellow| !fellow.is_down()).count() as u64;

@@ -1,12 +1,12 @@
-//! The leader tells the other replicas to follow the new master.
+//! Reconfiguration of the other replicas to replicate the promoted master.
 //!
-//! The problem: a replica may need a full copy, and then it cannot serve reads for a while.
+//! The problem: a replica may need a full resync, during which it cannot serve reads.
 //!
-//! The rule (Redis 7.0, `sentinel.c: sentinelFailoverReconfNextSlave, sentinelFailoverDetectEnd`):
-//! only `parallel-syncs` replicas change their master at a time. A replica is done when its INFO
-//! shows a link to the new master. If it shows nothing for ten seconds and there is room, it is
-//! told again and counts as done. Nobody waits for a replica that is SDOWN. When the time of the
-//! failover is over, all the rest are told at once.
+//! The rule (Redis 7.0, `sentinel.c: sentinelFailoverReconfNextSlave,
+//! sentinelFailoverDetectEnd`): only `parallel-syncs` replicas are reconfigured at a time. A
+//! replica is done when its INFO shows a link to the new master. If it shows no progress for ten
+//! seconds and the limit allows, it gets SLAVEOF again and counts as done. Replicas that are SDOWN
+//! are not waited for. When the failover times out, all remaining replicas get SLAVEOF at once.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ use crate::sentinel::myself::Turn;
 
 const PATIENCE_MS: u64 = 10_000;
 
-/// How far the replicas are that were told, by their places.
+/// The progress of each replica that was sent SLAVEOF, by instance index.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Reconf(BTreeMap<usize, Progress>);
 
@@ -29,7 +29,7 @@ enum Progress {
 }
 
 impl Reconf {
-    /// The flag of a replica in SENTINEL REPLICAS.
+    /// A replica's `reconf_*` flag in SENTINEL REPLICAS.
     pub fn flag(&self, at: usize) -> Option<&'static str> {
         self.of(at).map(|progress| match progress {
             Progress::Sent { .. } => "reconf_sent",
@@ -83,7 +83,7 @@ impl Group {
         self.followers().all(|at| is_done(at) || self.instances[at].is_down())
     }
 
-    /// A replica has sent its INFO.
+    /// Advances a replica's reconfiguration state from its latest INFO.
     pub(super) fn note_progress(&mut self, at: usize, turn: &mut Turn) {
         let report = self.instances[at].report();
         let was_told = matches!(self.reconf.of(at), Some(Progress::Sent { .. }));
@@ -97,7 +97,7 @@ impl Group {
         }
     }
 
-    /// The places of the replicas that stay replicas.
+    /// The indices of all replicas except the promoted one.
     fn followers(&self) -> impl Iterator<Item = usize> + use<> {
         let chosen = self.chosen();
         self.places(Kind::Replica).filter(move |&at| Some(at) != chosen)

@@ -1,12 +1,12 @@
-//! What follows from the INFO of a server.
+//! Reactions to a server's INFO: replica discovery, promotion, and correction of wrong roles.
 //!
-//! The problem: a master that returns after a failover still thinks that it is a master. But so
-//! does a replica that another Sentinel has just promoted, and that one must stay a master.
+//! The problem: a master that returns after a failover still reports the master role. But so does a
+//! replica that another Sentinel has just promoted, and that one must stay a master.
 //!
 //! The rule (Redis 7.0, `sentinel.c: sentinelRefreshInstanceInfo, sentinelMasterLooksSane`): a
-//! Sentinel corrects a replica only while its own master is well, and only after a wait in which a
-//! hello could bring news. It waits eight seconds for a replica that acts as a master. It waits for
-//! `failover-timeout` if the replica follows another master.
+//! Sentinel corrects a replica only while its own master is healthy, and only after a delay in
+//! which a hello could bring a newer configuration. It waits eight seconds for a replica that acts
+//! as a master. It waits for `failover-timeout` if the replica replicates another master.
 
 use super::{Group, MASTER};
 use crate::port::alert::Signal;
@@ -42,7 +42,7 @@ impl Group {
         }
     }
 
-    /// Tells a server to follow a master, or nobody, for the reason that `signal` names.
+    /// Emits the event `signal` and sends SLAVEOF to a server; `None` means NO ONE.
     pub(super) fn reassign(
         &mut self,
         at: usize,
@@ -62,7 +62,8 @@ impl Group {
         }
     }
 
-    /// Why a replica must now be told to follow the master, if it must.
+    /// The event (`Convert` or `Fix`) for a misconfigured replica that must be sent SLAVEOF now;
+    /// `None` if no correction is due.
     fn correction(&self, at: usize, turn: &Turn) -> Option<Signal> {
         let (master, replica) = (self.master(), &self.instances[at]);
         let (signal, wait_ms) = if replica.report().role == Kind::Master {

@@ -1,9 +1,9 @@
-//! What a Sentinel does for a group at each tick.
+//! A Sentinel's periodic work for one group.
 //!
 //! The rule (Redis 7.0, `sentinel.c: sentinelHandleRedisInstance, sentinelSendPeriodicCommands`):
-//! the master comes first, with all decisions about it. In TILT, nothing is decided. A server is
-//! asked for INFO every ten seconds. A replica is asked every second if it has lost its master, or
-//! if a failover is near.
+//! the master is handled first, with all decisions about it. In TILT, nothing is decided. Servers
+//! are polled with INFO every ten seconds. A replica is polled every second if its master link is
+//! down, the master is ODOWN, or a failover is in progress.
 
 use super::{Group, MASTER};
 use crate::sentinel::instance::{INFO_MS, Kind, PING_MS};

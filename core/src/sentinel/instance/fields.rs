@@ -1,7 +1,7 @@
-//! The fields with which a Sentinel describes an instance to a client.
+//! The fields of an instance in the replies to SENTINEL MASTERS, REPLICAS and SENTINELS.
 //!
 //! The rule (Redis 7.0, `sentinel.c: addReplySentinelRedisInstance`): each value is a string, and a
-//! moment is given as its age in milliseconds.
+//! time is given as its age in milliseconds.
 
 use super::link::Link;
 use super::{Instance, Kind};
@@ -38,7 +38,7 @@ impl Instance {
         }
     }
 
-    /// What it has said of itself.
+    /// Adds the fields from a server's last INFO, or the age of a Sentinel's last hello.
     pub fn show_report(&self, fields: &mut Fields, client: ConnId, turn: &mut Turn) {
         if self.kind == Kind::Sentinel {
             return fields.add("last-hello-message", turn.age_ms(self.hello_ms));

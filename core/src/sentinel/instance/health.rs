@@ -1,13 +1,14 @@
-//! SDOWN: one Sentinel thinks that an instance is down.
+//! SDOWN: one Sentinel considers an instance down.
 //!
 //! The rule (Redis 7.0, `sentinel.c: sentinelCheckSubjectivelyDown, sentinelPingReplyCallback`):
-//! 1. An instance is down if a ping has had no good reply for `down-after-milliseconds`. Without a
-//!    connection and without such a ping, the time counts from the last good reply. Good replies
+//! 1. An instance is down if a ping has had no valid reply for `down-after-milliseconds`. Without a
+//!    connection and without such a ping, the time counts from the last valid reply. Valid replies
 //!    are PONG, LOADING and MASTERDOWN.
-//! 2. A master is also down if it has reported for 20 seconds longer that it is a replica.
-//! 3. A connection that is older than 15 seconds is closed if a ping has waited on it for half of
-//!    that time, or if three hellos in a row are missing.
-//! 4. A server that is down and answers BUSY gets SCRIPT KILL, once.
+//! 2. A master is also down if it has reported the replica role for `down-after-milliseconds` plus
+//!    20 seconds.
+//! 3. A connection older than 15 seconds is closed if a ping has been pending on it for half of
+//!    `down-after-milliseconds`, or if three hellos in a row are missing.
+//! 4. A server that is down and replies BUSY gets SCRIPT KILL, once.
 
 use super::link::{Link, Purpose};
 use super::{HELLO_MS, INFO_MS, Instance, Kind};
@@ -19,13 +20,13 @@ const LINK_AGE_MS_MIN: u64 = 15_000;
 
 #[derive(Clone, Debug)]
 pub(in crate::sentinel) struct Health {
-    /// When the oldest ping without a good reply was sent.
+    /// When the oldest ping without a valid reply was sent (`act_ping_time`).
     waits_since_ms: Option<u64>,
     pinged_ms: Option<u64>,
     replied_ms: u64,
     good_reply_ms: u64,
     state: State,
-    /// When it was last marked as down.
+    /// When the instance last entered SDOWN.
     marked_ms: Option<u64>,
 }
 
@@ -37,7 +38,7 @@ enum State {
 }
 
 impl Health {
-    /// An instance that never answers is down, too: it counts as pinged from the start.
+    /// Starts with a ping pending, so that an instance that never replies also becomes SDOWN.
     pub(super) fn new(now_ms: u64) -> Health {
         Health {
             waits_since_ms: Some(now_ms),
@@ -100,7 +101,7 @@ impl Health {
 }
 
 impl Instance {
-    /// Decides whether it is down; the signal, if this has changed.
+    /// Updates the SDOWN state (`sentinelCheckSubjectivelyDown`). Returns the event if it changed.
     pub fn check_health(&mut self, down_after_ms: u64, turn: &mut Turn) -> Option<Signal> {
         let seems_down = self.seems_down(down_after_ms, turn);
         self.close_silent_links(down_after_ms / 2, turn);
@@ -117,7 +118,7 @@ impl Instance {
         }
     }
 
-    /// Rules 1 and 2.
+    /// Whether the instance meets a condition for SDOWN (rules 1 and 2).
     fn seems_down(&self, down_after_ms: u64, turn: &Turn) -> bool {
         let Health { waits_since_ms, good_reply_ms, .. } = self.health;
         let silent_since_ms = waits_since_ms.or((!self.is_connected()).then_some(good_reply_ms));
@@ -126,7 +127,7 @@ impl Instance {
             || has_resigned && turn.age_ms(self.role_since_ms) > down_after_ms + 2 * INFO_MS
     }
 
-    /// Rule 3.
+    /// Closes old connections that have gone silent, so that they are reopened (rule 3).
     fn close_silent_links(&mut self, patience_ms: u64, turn: &mut Turn) {
         let Health { waits_since_ms, replied_ms, .. } = self.health;
         let lacks_pong =

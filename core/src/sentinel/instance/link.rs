@@ -1,7 +1,7 @@
-//! One connection of a Sentinel, on which it is an ordinary client.
+//! A Sentinel's client connection to an instance.
 //!
-//! Calls may be made before the connection is established; they leave when it is. Replies come in
-//! the order of the calls, so the link remembers what each call was for.
+//! Commands queued before the connection is established are sent once it is. Replies arrive in
+//! command order, so the link keeps a queue of the expected reply kinds.
 
 use std::collections::VecDeque;
 
@@ -12,14 +12,14 @@ use crate::port::{Effect, Packet, Service};
 use crate::server::Server;
 use crate::words::{Addr, ConnId};
 
-/// What a call was made for.
+/// The kind of a pending command, which selects the handler of its reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Purpose {
     Ping,
     Info,
     Hello,
     Opinion,
-    /// Nobody reads its reply.
+    /// The reply is ignored.
     Order,
 }
 
@@ -54,12 +54,12 @@ impl Link {
         self.opened_ms
     }
 
-    /// How many calls have no reply yet.
+    /// The number of commands that await a reply.
     pub fn pending(&self) -> usize {
         self.pending.len()
     }
 
-    /// Adds a call to those that leave with the next [`Link::flush`].
+    /// Queues a command for the next [`Link::flush`].
     pub fn call(&mut self, purpose: Purpose, words: &[&str]) {
         let args: Vec<Bytes> = words.iter().map(|&word| word.to_owned().into()).collect();
         self.unsent.extend_from_slice(&encode_call(&args));
@@ -77,7 +77,8 @@ impl Link {
         self.flush(server);
     }
 
-    /// The replies that these bytes complete. A message of a channel has no purpose.
+    /// Buffers `bytes` and returns the complete replies, each with its command's kind; `None` for a
+    /// Pub/Sub message.
     pub fn read(&mut self, bytes: &[u8]) -> Vec<(Option<Purpose>, Reply)> {
         self.unread.extend_from_slice(bytes);
         let replies = std::iter::from_fn(|| decode_reply(&mut self.unread).ok()?);

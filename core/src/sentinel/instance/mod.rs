@@ -1,7 +1,7 @@
-//! An instance: a master, a replica or another Sentinel, as one Sentinel knows it.
+//! A monitored instance: a master, a replica or another Sentinel, in one Sentinel's view.
 //!
-//! `talk` asks it, on the connections of `link`. `health` decides whether it is down, `report`
-//! reads its INFO, and `fields` shows all this to clients.
+//! The submodules cover its connections, periodic commands, SDOWN detection, INFO parsing and reply
+//! fields.
 
 mod fields;
 mod health;
@@ -17,7 +17,7 @@ use report::Report;
 pub(super) use fields::Fields;
 pub(super) use talk::{HELLO_CHANNEL, HELLO_MS, Heard, INFO_MS, PING_MS};
 
-/// What a Sentinel takes an instance for.
+/// The role that a Sentinel attributes to an instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
     Master,
@@ -35,7 +35,8 @@ impl Kind {
     }
 }
 
-/// Times are in milliseconds of the Sentinel's clock.
+/// A monitored master, replica or Sentinel (`sentinelRedisInstance`). Times are in milliseconds of
+/// the Sentinel's clock.
 #[derive(Clone, Debug)]
 pub(super) struct Instance {
     kind: Kind,
@@ -43,22 +44,22 @@ pub(super) struct Instance {
     /// The run id of a server, or the id of a Sentinel.
     id: Option<String>,
     commands: Option<Link>,
-    /// On this link, the Sentinel listens to the hellos that a server passes on.
+    /// The Pub/Sub connection to a server, subscribed to the hello channel.
     hellos: Option<Link>,
     connected_ms: Option<u64>,
-    /// When it last accepted a hello.
+    /// When the instance last acknowledged a hello published by this Sentinel.
     greeted_ms: Option<u64>,
-    /// When a hello last came from it, or through it.
+    /// When a hello was last received from this Sentinel instance, or through this server.
     hello_ms: u64,
     health: Health,
     report: Report,
     reported_ms: Option<u64>,
     role_since_ms: u64,
-    /// Since when it reports the same role and the same master.
+    /// When the reported role or master last changed.
     follows_since_ms: u64,
 }
 
-/// What is new in the INFO of a server.
+/// The differences between a server's latest INFO and its previous one.
 pub(super) struct Changes {
     pub has_restarted: bool,
     pub has_other_role: bool,
@@ -87,7 +88,8 @@ impl Instance {
         Instance { id: Some(id.to_owned()), ..Instance::new(Kind::Sentinel, addr, now_ms) }
     }
 
-    /// The instance that takes the place of this one, and is asked in the same rhythm.
+    /// Creates a fresh instance at `addr` that inherits this one's reconnect, hello and INFO
+    /// timers.
     pub fn successor(&self, addr: Addr, now_ms: u64) -> Instance {
         let Instance { kind, connected_ms, greeted_ms, reported_ms, .. } = *self;
         Instance { connected_ms, greeted_ms, reported_ms, ..Instance::new(kind, addr, now_ms) }

@@ -1,8 +1,8 @@
-//! What a Sentinel reads in the INFO of a server.
+//! Parsing of a monitored server's INFO reply.
 //!
 //! The rule (Redis 7.0, `sentinel.c: sentinelRefreshInstanceInfo`): a master lists its replicas. A
-//! replica names its master, its priority and its offset. These stay as they were while the server
-//! reports that it is a master.
+//! replica reports its master, its priority and its offset. These keep their last values while the
+//! server reports the master role.
 
 use super::Kind;
 use crate::words::Addr;
@@ -13,14 +13,15 @@ pub(in crate::sentinel) struct Report {
     pub replicas: Vec<Addr>,
     pub master: Option<Addr>,
     pub is_linked: bool,
-    /// 0 while the link to its master is up, and below 0 if it never was.
+    /// How long the replica's master link has been down, in ms: 0 while it is up, negative if it
+    /// never was up.
     pub link_down_ms: i64,
     pub priority: u64,
     pub offset: u64,
 }
 
 impl Report {
-    /// What is assumed of a server that has not answered yet.
+    /// The defaults for a server that has not replied to INFO yet.
     pub(super) fn new(role: Kind) -> Report {
         let (replicas, master, is_linked) = (Vec::new(), None, false);
         Report { role, replicas, master, is_linked, link_down_ms: 0, priority: 100, offset: 0 }
@@ -46,7 +47,7 @@ pub(super) fn field<'a>(info: &'a str, name: &str) -> Option<&'a str> {
     info.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(':'))
 }
 
-/// The address in `slave0:ip=127.0.0.1,port=7001,state=online`.
+/// Parses the address from a line such as `slave0:ip=127.0.0.1,port=7001,state=online`.
 fn replica(line: &str) -> Option<Addr> {
     let (_, rest) = line.strip_prefix("slave")?.split_once(":ip=")?;
     let (ip, rest) = rest.split_once(",port=")?;

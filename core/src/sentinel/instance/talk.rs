@@ -1,15 +1,15 @@
-//! What a Sentinel says to an instance, and what it hears.
+//! The commands that a Sentinel sends to an instance, and the handling of their replies.
 //!
 //! The rule (Redis 7.0, `sentinel.c: sentinelReconnectInstance, sentinelSendPeriodicCommands,
 //! sentinelSendSlaveOf`): a Sentinel has two connections to a server, and one to another Sentinel.
 //! It opens missing ones at most once a second. It sends PING each second and a hello every two
-//! seconds, and it asks servers for INFO. It stops while 100 calls have no reply.
+//! seconds, and it polls servers with INFO. It stops while 100 commands are pending.
 //!
-//! It changes the role of a server in one transaction. This also writes the configuration file of
-//! the server and closes its clients, so that they ask a Sentinel again.
+//! It changes the role of a server in one transaction. This also rewrites the server's
+//! configuration file and disconnects its clients, so that they query a Sentinel again.
 //!
-//! How we differ: two Sentinels have a connection for each master that both watch. Real ones share
-//! a single connection.
+//! How we differ: two Sentinels have a connection for each master that both monitor. Real ones
+//! share a single connection.
 
 use super::link::{Link, Purpose};
 use super::{Instance, Kind};
@@ -25,7 +25,7 @@ pub const INFO_MS: u64 = 10_000;
 pub const HELLO_CHANNEL: &str = "__sentinel__:hello";
 const PENDING_MAX: usize = 100;
 
-/// What an instance has said that concerns more than itself.
+/// A reply or Pub/Sub message from an instance that its group must handle.
 pub enum Heard {
     Info(String),
     Hello(String),
@@ -33,7 +33,7 @@ pub enum Heard {
 }
 
 impl Instance {
-    /// Whether all its connections are open, or being opened.
+    /// Whether all connections to the instance are open or being opened.
     pub fn is_connected(&self) -> bool {
         self.commands.is_some() && (self.hellos.is_some() || self.kind == Kind::Sentinel)
     }
@@ -54,7 +54,8 @@ impl Instance {
         }
     }
 
-    /// Another Sentinel is expected to have the same password as this one.
+    /// Opens a connection and queues AUTH and CLIENT SETNAME. Other Sentinels are assumed to share
+    /// this one's password.
     fn open(&self, name: &str, settings: &Settings, turn: &mut Turn) -> Link {
         let mut link = Link::open(self.addr, turn.server());
         let login: (&str, &str) = match self.kind {
@@ -85,7 +86,8 @@ impl Instance {
         self.greeted_ms = None;
     }
 
-    /// Sends what is due, with these periods of PING and INFO.
+    /// Sends the INFO, PING and hello that are due, given the PING and INFO periods
+    /// (`sentinelSendPeriodicCommands`).
     pub fn poll(&mut self, (ping_ms, info_ms): (u64, u64), hello: Option<&str>, turn: &mut Turn) {
         let is_connected = self.is_connected();
         let has_room = |link: &&mut Link| is_connected && link.pending() < PENDING_MAX;
@@ -102,7 +104,8 @@ impl Instance {
         link.flush(turn.server());
     }
 
-    /// Asks another Sentinel whether a master is down, and for its vote unless `candidate` is `*`.
+    /// Sends SENTINEL IS-MASTER-DOWN-BY-ADDR to another Sentinel. It also requests a vote unless
+    /// `candidate` is `*`.
     pub fn ask_opinion(&mut self, master: Addr, candidate: &str, turn: &mut Turn) {
         let Some(link) = &mut self.commands else { return };
         let (ip, port) = (master.ip.to_string(), master.port.to_string());
@@ -112,7 +115,7 @@ impl Instance {
         link.flush(turn.server());
     }
 
-    /// Tells a server to follow a master, or nobody.
+    /// Sends the SLAVEOF transaction to a server (`sentinelSendSlaveOf`); `None` means NO ONE.
     pub fn reassign(&mut self, master: Option<Addr>, turn: &mut Turn) {
         let Some(link) = &mut self.commands else { return };
         let (host, port) = match master {
@@ -131,7 +134,8 @@ impl Instance {
         link.flush(turn.server());
     }
 
-    /// Takes in what has happened on a connection; `None` if it is none of this instance.
+    /// Handles a connection input, and returns the messages for the group; `None` if the connection
+    /// is not this instance's.
     pub fn on_link(&mut self, input: &Input, turn: &mut Turn) -> Option<Vec<Heard>> {
         let conn = input.conn()?;
         let is_it = |place: &&mut Option<Link>| place.as_ref().map(Link::conn) == Some(conn);

@@ -1,10 +1,10 @@
-//! Whether a user may make a call.
+//! ACL permission checks for a command, its keys and its channels.
 //!
-//! The rule (Redis 7.0, `acl.c: ACLCheckAllUserCommandPerm, ACLSelectorCheckCmd`,
-//! `db.c: commands_with_channels`): one selector must allow the command, then each of its keys, for
-//! what is done to it, and each of its channels. Whoever listens to a pattern must have been
-//! allowed this very pattern. What may be said before a password is given may always be said. If no
-//! selector allows the call, one reason is told: that of the selector that allowed most.
+//! The rule (Redis 7.0, `acl.c: ACLCheckAllUserCommandPerm, ACLSelectorCheckCmd`, `db.c:
+//! commands_with_channels`): a single selector must allow the command, then each key with the
+//! required access, then each channel. A PSUBSCRIBE pattern must equal an allowed pattern
+//! literally. Commands flagged `no_auth` are always allowed. If no selector allows the command, the
+//! reported reason is that of the selector whose check got furthest.
 
 use bytes::Bytes;
 
@@ -14,7 +14,7 @@ use crate::data::{Flags, Reply, Spec, glob_matches};
 use crate::server::commands::catalogue::uses_of_keys;
 use crate::server::commands::typed;
 
-/// What a user lacks for a call, and the place of the argument that it is about.
+/// The reason for an ACL denial. `Key` and `Channel` hold the index of the offending argument.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(in crate::server) enum Lack {
     Command,
@@ -23,7 +23,7 @@ pub(in crate::server) enum Lack {
 }
 
 impl Lack {
-    /// The answer to the call.
+    /// Returns the `NOPERM` error for a denied command.
     pub fn refusal(self, spec: &Spec) -> Reply {
         let name = spec.name;
         Reply::error(match self {
@@ -42,7 +42,8 @@ impl Lack {
         })
     }
 
-    /// The answer if the call was allowed when it was queued (`multi.c: execCommand`).
+    /// Returns the `NOPERM` error for a command that was allowed when queued but is denied at EXEC
+    /// (`multi.c: execCommand`).
     pub fn refusal_at_exec(self) -> Reply {
         let why = match self {
             Lack::Command => "no permission to execute the command or subcommand",
@@ -55,7 +56,8 @@ impl Lack {
         ))
     }
 
-    /// What follows `The user executing the script` (`acl.c: getAclErrorMessage`).
+    /// Returns the error text that follows `The user executing the script`
+    /// (`acl.c: getAclErrorMessage`).
     pub fn in_script(self) -> &'static str {
         match self {
             Lack::Command => "can't run this command or subcommand",
@@ -66,7 +68,7 @@ impl Lack {
         }
     }
 
-    /// What ACL DRYRUN says.
+    /// Returns the reply of ACL DRYRUN for this denial.
     pub(super) fn in_dry_run(self, spec: &Spec, args: &[Bytes]) -> Reply {
         let name = spec.name;
         Reply::bulk(match self {
@@ -83,7 +85,7 @@ impl Lack {
     }
 }
 
-/// What a user lacks for a call; `None` if it may make it.
+/// Checks a command against all selectors of `user`. Returns `None` if it is allowed.
 pub(super) fn lack(user: &User, spec: &Spec, args: &[Bytes]) -> Option<Lack> {
     let mut furthest = Lack::Command;
     for selector in user.selectors() {
@@ -92,8 +94,8 @@ pub(super) fn lack(user: &User, spec: &Spec, args: &[Bytes]) -> Option<Lack> {
     Some(furthest)
 }
 
-/// Whether a user may make a call that reads keys which it does not name
-/// (`acl.c: ACLUserCheckCmdWithUnrestrictedKeyAccess`).
+/// Whether `user` may run the command with read access to all keys, including those not among its
+/// arguments (`acl.c: ACLUserCheckCmdWithUnrestrictedKeyAccess`).
 pub(super) fn reads_all_keys(user: &User, spec: &Spec, args: &[Bytes]) -> bool {
     let reads_all = |selector: &Selector| match &selector.keys {
         Allowed::All => true,
@@ -133,7 +135,7 @@ fn lack_of(selector: &Selector, spec: &Spec, args: &[Bytes]) -> Option<Lack> {
     None
 }
 
-/// The places of the channels on which a call speaks or begins to listen.
+/// Returns the indices of the channel arguments of a publish or subscribe command.
 fn channels(spec: &Spec, args_len: usize) -> std::ops::Range<usize> {
     match spec.name {
         "subscribe" | "psubscribe" | "ssubscribe" => 1..args_len,

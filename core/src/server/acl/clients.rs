@@ -1,12 +1,12 @@
-//! Clients as users: what they may do, and whom a change of rules cuts off.
+//! ACL checks for connected clients, and disconnection after a rule change.
 //!
 //! The rule (Redis 7.0, `acl.c: ACLFreeUserAndKillClients, ACLKillPubsubClientsIfNeeded`): the
-//! connections of a deleted user end; the one that deleted itself is answered first. Whoever
-//! listens to a channel or a pattern that its user may not listen to any more is cut off as well.
-//! All other clients go on under the new rules.
+//! connections of a deleted user are closed; a client that deletes its own user gets its reply
+//! first. A client subscribed to a channel or pattern that its user may no longer access is
+//! disconnected too. All other clients continue under the new rules.
 //!
-//! How we differ: of what a replica says only PSYNC is checked, and if that is refused the replica
-//! tries again each second, not at once.
+//! How we differ: of a replica's commands only PSYNC is checked, and after a denial the replica
+//! retries once a second, not immediately.
 
 use bytes::Bytes;
 
@@ -21,7 +21,7 @@ use crate::server::commands;
 use crate::server::pubsub::Kind;
 use crate::words::ConnId;
 
-/// What the user of a client lacks for a call, if anything.
+/// Checks a command against the ACL rules of the client's user. Returns `None` if it is allowed.
 pub(in crate::server) fn lack_for_call(
     server: &Server,
     client: &Client,
@@ -34,7 +34,7 @@ pub(in crate::server) fn lack_for_call(
     lack(server.acl.user(&client.user)?, spec, args)
 }
 
-/// Which keys a call of a client may read beside those that it names.
+/// Returns whether a client's command may read all keys or only those among its arguments.
 pub(in crate::server) fn sight(
     server: &Server,
     conn: ConnId,
@@ -47,7 +47,7 @@ pub(in crate::server) fn sight(
     if is_free { Sight::AllKeys } else { Sight::NamedKeys }
 }
 
-/// Keeps that a call was refused.
+/// Records a denied command in the ACL log.
 pub(in crate::server) fn log_lack(
     server: &mut Server,
     conn: ConnId,
@@ -60,7 +60,7 @@ pub(in crate::server) fn log_lack(
     log(server, conn, Refusal::of_call(lack, spec, args, whose));
 }
 
-/// Whether the user of a replica may give this command, one of those that replication needs.
+/// Whether the replica's user may run the replication command `command`. Logs a denial.
 pub(in crate::server) fn may_replicate(
     server: &mut Server,
     conn: ConnId,
@@ -80,7 +80,7 @@ pub(in crate::server) fn may_replicate(
     lack.is_none()
 }
 
-/// Keeps that a client could not log in; `said` is the name of its call.
+/// Records a failed authentication in the ACL log; `said` is the command name.
 pub(in crate::server) fn log_login(server: &mut Server, conn: ConnId, said: &[u8], user: &[u8]) {
     let Some(client) = server.client(conn) else { return };
     let context = context(client);
@@ -98,7 +98,7 @@ fn log(server: &mut Server, conn: ConnId, refusal: Refusal) {
     server.acl.log.add(refusal, server.now, client, most.try_into().unwrap_or(usize::MAX));
 }
 
-/// The clients that one user's new rules cut off.
+/// Returns the clients of user `name` whose subscriptions the new rules no longer allow.
 pub(super) fn cut_off_by(server: &Server, name: &[u8], before: &User, after: &User) -> Vec<ConnId> {
     let Some(allowed) = channels_of(after) else { return Vec::new() };
     let is_kept = |channel: &Bytes| allowed.contains(&channel);
@@ -115,7 +115,7 @@ pub(super) fn cut_off_by(server: &Server, name: &[u8], before: &User, after: &Us
     own.map(|(conn, _)| conn).filter(|&conn| !may_go_on(conn)).collect()
 }
 
-/// The patterns of channels that any selector allows; `None` if one allows all.
+/// Returns the channel patterns allowed by any selector, or `None` if one allows all channels.
 fn channels_of(user: &User) -> Option<Vec<&Bytes>> {
     let mut all = Vec::new();
     for selector in user.selectors() {

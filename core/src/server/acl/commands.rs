@@ -1,10 +1,10 @@
-//! Which commands somebody may say.
+//! The command permissions of an ACL selector.
 //!
 //! The rule (Redis 7.0, `acl.c: ACLChangeSelectorPerm, ACLSetSelectorCommandBitsForCategory,
-//! ACLAddAllowedFirstArg`): rules begin with all commands or with none, and each one adds or takes
-//! away a command or a category. A command with subcommands stands for all of these. Of a command
-//! without subcommands, one can allow calls whose first argument is a given word; that ends when a
-//! rule names the command again.
+//! ACLAddAllowedFirstArg`): permissions start from all commands or none, and each rule adds or
+//! removes a command or a category. A container command stands for all its subcommands. A command
+//! without subcommands can be allowed for a given first argument only; a later rule that names the
+//! command clears these exceptions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ use bytes::Bytes;
 
 use crate::data::{Categories, Spec};
 
-/// Whether something may be done.
+/// Whether a command is allowed or denied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Right {
     Granted,
@@ -27,7 +27,7 @@ impl Right {
         }
     }
 
-    /// As rules begin that give it.
+    /// Returns the prefix of a rule that sets this permission: `+` or `-`.
     pub fn sign(self) -> &'static str {
         match self {
             Right::Granted => "+",
@@ -36,7 +36,7 @@ impl Right {
     }
 }
 
-/// All commands that there are: each is followed by its subcommands.
+/// The specs of all commands, each followed by its subcommands.
 pub(super) struct Table(Vec<&'static Spec>);
 
 impl Table {
@@ -48,7 +48,7 @@ impl Table {
         self.0.iter().copied()
     }
 
-    /// The command or subcommand of this full name, in any case.
+    /// Looks up a command or subcommand by its full name, ignoring case.
     pub fn find(&self, name: &[u8]) -> Option<&'static Spec> {
         self.iter().find(|spec| name.eq_ignore_ascii_case(spec.name.as_bytes()))
     }
@@ -63,24 +63,24 @@ impl Table {
     }
 }
 
-/// The command of which this is a subcommand.
+/// Returns the name of a subcommand's container command, or `None` for a top-level command.
 pub(super) fn parent_of(spec: &Spec) -> Option<&'static str> {
     spec.name.split_once('|').map(|(parent, _)| parent)
 }
 
-/// What somebody may say.
+/// The commands that a selector allows, stored as a default plus exceptions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Commands {
-    /// What holds for all others.
+    /// The permission of every command not listed in `others`.
     usual: Right,
-    /// The names of those for which the opposite holds.
+    /// The names of the commands that have the opposite of the default permission.
     others: BTreeSet<&'static str>,
-    /// The first arguments with which forbidden commands may be said.
+    /// For each denied command, the first arguments with which it is allowed anyway.
     firsts: BTreeMap<&'static str, Vec<Bytes>>,
 }
 
 impl Commands {
-    /// The same for all commands.
+    /// Gives every command the permission `usual`.
     pub fn all(usual: Right) -> Commands {
         Commands { usual, others: BTreeSet::new(), firsts: BTreeMap::default() }
     }
@@ -93,12 +93,12 @@ impl Commands {
         if self.others.contains(&spec.name) { self.usual.opposite() } else { self.usual }
     }
 
-    /// Whether everything may be said.
+    /// Whether every command is allowed.
     pub fn are_free(&self) -> bool {
         self.usual == Right::Granted && self.others.is_empty()
     }
 
-    /// Whether a call may be made, as far as it depends on the command.
+    /// Whether the command, or its first argument, is allowed. Keys and channels are not checked.
     pub fn allow(&self, spec: &Spec, args: &[Bytes]) -> bool {
         self.right_to(spec) == Right::Granted
             || args
@@ -110,7 +110,8 @@ impl Commands {
         self.firsts.get(&spec.name).map_or(&[], Vec::as_slice)
     }
 
-    /// Gives or takes the right to a command and its subcommands.
+    /// Sets the permission of a command and its subcommands, and clears its allowed first
+    /// arguments.
     pub fn set(&mut self, table: &Table, spec: &'static Spec, right: Right) {
         self.firsts.remove(&spec.name);
         for spec in std::iter::once(spec).chain(table.subcommands(spec)) {

@@ -1,20 +1,20 @@
-//! A user in words: the rules with which one could make it again.
+//! Formats an ACL user as rules that would recreate it, for ACL LIST and ACL GETUSER.
 //!
-//! The problem: a user keeps what may be done, not the rules that led to it. The rule (Redis 7.0,
-//! `acl.c: ACLDescribeUser, ACLDescribeSelectorCommandRules`): it begins with all commands or with
-//! none. Then follow categories, as long as more of a category's commands than not need the change;
-//! the one that fits best comes first. In the end come the single commands for which that is not
-//! right yet.
+//! The problem: a user stores its permissions, not the rules that produced them. The rule (Redis
+//! 7.0, `acl.c: ACLDescribeUser,
+//! ACLDescribeSelectorCommandRules`): the description starts with `+@all` or `-@all`. Categories
+//! follow, best match first, as long as a majority of a category's commands need the change. Last
+//! come the individual commands whose permission is still wrong.
 //!
-//! How we differ: single commands come in the order of our tables; in Redis they have that of a
-//! hash table, which changes from process to process.
+//! How we differ: individual commands are listed in command table order; Redis uses hash table
+//! order, which varies between processes.
 
 use super::commands::{Commands, Right, Table};
 use super::selector::{Allowed, Keys, Selector};
 use super::user::{Passwords, Payloads, State, User};
 use crate::data::{Categories, Reply};
 
-/// A user as ACL LIST and the configuration have it.
+/// Formats a user as a line of ACL LIST or of the configuration file.
 pub(super) fn line(table: &Table, name: &[u8], user: &User) -> Vec<u8> {
     let mut words: Vec<Vec<u8>> = vec![b"user".into(), name.into()];
     words.extend(flags(user).map(Vec::from));
@@ -26,7 +26,7 @@ pub(super) fn line(table: &Table, name: &[u8], user: &User) -> Vec<u8> {
     words.join(&b' ')
 }
 
-/// A user as ACL GETUSER tells it.
+/// Returns the reply of ACL GETUSER.
 pub(super) fn details(table: &Table, user: &User) -> Reply {
     let flags = flags(user).map(Reply::bulk).collect();
     let passwords = digests(user).iter().map(|digest| Reply::bulk(digest.clone())).collect();
@@ -103,7 +103,7 @@ fn channel_words(selector: &Selector) -> Vec<Vec<u8>> {
 fn command_rules(table: &Table, commands: &Commands) -> Vec<u8> {
     let usual = commands.usual();
     let change = usual.opposite();
-    // What the words say so far, and what is still to be said.
+    // The permissions described so far, and those still to be described.
     let (mut told, mut left) = (Commands::all(usual), commands.clone());
     let mut words = vec![format!("{}@all", usual.sign()).into_bytes()];
     let mut categories: Vec<&str> = Categories::all_names().collect();
@@ -125,7 +125,8 @@ fn command_rules(table: &Table, commands: &Commands) -> Vec<u8> {
     words.join(&b' ')
 }
 
-/// The category whose commands need the change most: the fewest that do not, then the most that do.
+/// Picks the next category to emit: the one with the fewest commands that do not need the change,
+/// then the most that do. Returns it with its index in `names`.
 fn best_category(table: &Table, left: &Commands, names: &[&str]) -> Option<(usize, Categories)> {
     let counted = names.iter().enumerate().filter_map(|(place, name)| {
         let category = Categories::named(name.as_bytes())?;
@@ -143,7 +144,8 @@ fn best_category(table: &Table, left: &Commands, names: &[&str]) -> Option<(usiz
 mod tests {
     use crate::server::test_client::Server;
 
-    /// The line of a user after these rules, behind its name; or the error.
+    /// Applies `rules` with ACL SETUSER. Returns the user's ACL LIST line without the name, or the
+    /// error.
     fn after(rules: &str) -> String {
         let mut server = Server::start();
         let conn = server.connect();

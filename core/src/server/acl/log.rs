@@ -1,8 +1,8 @@
-//! ACL LOG: who was refused, and why.
+//! ACL LOG: denied commands and failed authentications.
 //!
-//! The rule (Redis 7.0, `acl.c: addACLLogEntry, ACLLogMatchEntry`): the newest entry comes first,
-//! and there are at most `acllog-max-len`. What is as one of the ten newest entries, and came at
-//! most a minute after it, counts there.
+//! The rule (Redis 7.0, `acl.c: addACLLogEntry, ACLLogMatchEntry`): the log holds at most
+//! `acllog-max-len` entries, newest first. A denial that matches one of the ten newest entries
+//! within a minute increments that entry's count instead of adding one.
 
 use bytes::Bytes;
 
@@ -10,11 +10,11 @@ use super::check::Lack;
 use crate::data::{Reply, Spec};
 use crate::words::Time;
 
-/// So many of the newest entries may have been the same.
+/// How many of the newest entries are searched for a match.
 const COMPARED: usize = 10;
 const SAME_WITHIN_MS: u64 = 60_000;
 
-/// The refusals.
+/// The ACL log, newest entry first.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Log(Vec<Entry>);
 
@@ -23,22 +23,22 @@ struct Entry {
     what: Refusal,
     count: i64,
     at: Time,
-    /// The last client to which it happened, as CLIENT LIST has it.
+    /// The CLIENT LIST line of the client that was denied most recently.
     client: String,
 }
 
-/// What happened to whom.
+/// The reason, context, object and user of a denial; equal denials share a log entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Refusal {
     pub reason: &'static str,
     pub context: &'static str,
-    /// The command, key or channel.
+    /// The denied command, key or channel.
     pub object: Bytes,
     pub user: Bytes,
 }
 
 impl Refusal {
-    /// Of a call.
+    /// Builds the log record for a denied command.
     pub fn of_call(
         lack: Lack,
         spec: &Spec,
@@ -71,7 +71,7 @@ impl Log {
         self.0.clear();
     }
 
-    /// The newest entries, at most so many.
+    /// Returns the reply of ACL LOG with up to `most` entries, newest first.
     pub fn tell(&self, most: usize, now: Time) -> Reply {
         Reply::Array(self.0.iter().take(most).map(|entry| entry.tell(now)).collect())
     }

@@ -1,9 +1,9 @@
-//! Users, and what each of them may do (access control lists).
+//! Access control lists (ACL): users and their permissions.
 //!
-//! The rule (Redis 7.0, `acl.c`): there always is a user `default`, and clients that have not said
-//! who they are act as it. As long as no rule was changed, it may do everything, and its password
-//! is `requirepass`. If this setting changes, its new value is the only password. CONFIG REWRITE
-//! keeps the users for the next start; replicas have users of their own.
+//! The rule (Redis 7.0, `acl.c`): the user `default` always exists, and clients that have not
+//! authenticated act as that user. Until its rules are changed it has all permissions, and its
+//! password is `requirepass`. Changing that setting makes the new value its only password. CONFIG
+//! REWRITE persists the users; they are not replicated.
 //!
 //! How we differ: there is no ACL file.
 //!
@@ -38,27 +38,27 @@ pub(in crate::server) use check::Lack;
 use log::Log;
 use user::{Passwords, State, User};
 
-/// The user that is always there.
+/// The name of the user that always exists.
 pub(super) const DEFAULT_USER: Bytes = Bytes::from_static(b"default");
 
 /// Users by name.
 pub type Users = BTreeMap<Bytes, Arc<User>>;
 
-/// The users of a server, and who was refused.
+/// The ACL state of a server: its users and the ACL log.
 #[derive(Clone, Debug)]
 pub(super) struct Acl {
     users: Users,
-    /// Whether somebody may not do everything.
+    /// Whether any user lacks some permission. If not, ACL checks are skipped.
     restrains: bool,
-    /// Whether a client that comes is let in.
+    /// The authentication state in which new clients start.
     newcomer: Login,
-    /// `requirepass`, as it was when `default` last followed it.
+    /// The value of `requirepass` that was last applied to the user `default`.
     require_pass: String,
     log: Log,
 }
 
 impl Acl {
-    /// Those of a start with these settings.
+    /// Creates the ACL state of a server that starts with `config`.
     pub(super) fn new(config: &Config) -> Acl {
         let users = if config.users.is_empty() { usual(config) } else { config.users.clone() };
         let require_pass = config.require_pass.clone();
@@ -73,12 +73,13 @@ impl Acl {
         acl
     }
 
-    /// What CONFIG REWRITE keeps; nothing if the settings alone lead to the same users.
+    /// Returns the users for CONFIG REWRITE to persist; empty if `config` alone yields the same
+    /// users.
     pub(super) fn kept(&self, config: &Config) -> Users {
         if self.users == usual(config) { Users::default() } else { self.users.clone() }
     }
 
-    /// Reads the settings, which have changed.
+    /// Applies a changed `requirepass` to the user `default`.
     pub(super) fn follow(&mut self, config: &Config) {
         if self.require_pass == config.require_pass {
             return;
@@ -89,12 +90,13 @@ impl Acl {
         self.put(DEFAULT_USER, user);
     }
 
-    /// Whether there may be calls that somebody may not make.
+    /// Whether any user lacks some permission.
     pub(super) fn restrains(&self) -> bool {
         self.restrains
     }
 
-    /// Whether a client that comes now is let in as it is (`networking.c: clientSetDefaultAuth`).
+    /// Returns the authentication state in which a new client starts
+    /// (`networking.c: clientSetDefaultAuth`).
     pub(super) fn newcomer(&self) -> Login {
         self.newcomer
     }
@@ -132,7 +134,7 @@ impl Acl {
         removed
     }
 
-    /// Works out once what is asked for each call.
+    /// Recomputes the cached `restrains` and `newcomer` after the users changed.
     fn settle(&mut self) {
         self.restrains = !self.users.values().all(|user| user.is_free());
         let is_open = !self.has_password() && self.default_user().state == State::On;
@@ -140,7 +142,7 @@ impl Acl {
     }
 }
 
-/// The users of whoever has changed no rules.
+/// Returns the users of a server without ACL rules: only `default`.
 fn usual(config: &Config) -> Users {
     [(DEFAULT_USER, Arc::new(User::usual(&config.require_pass)))].into_iter().collect()
 }

@@ -1,7 +1,7 @@
 //! The subcommands of ACL.
 //!
-//! The rule (Redis 7.0, `acl.c: aclCommand`). How we differ: GENPASS draws from the dice of the
-//! server, so that a run can be played again; nobody should use such a password elsewhere.
+//! The rule (Redis 7.0, `acl.c: aclCommand`). How we differ: GENPASS uses the server's seeded RNG,
+//! so that runs are reproducible. Its passwords must not be used outside the simulation.
 
 use std::fmt::Write;
 
@@ -27,7 +27,7 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'st
     Spec { name, arity, usage, summary, ..COMMON }
 }
 
-/// Of a subcommand that everybody may use.
+/// Removes the `admin` flag from a subcommand's spec.
 const fn common(spec: Spec) -> Spec {
     Spec { flags: ANY_DATA.with(Flags::NOSCRIPT), ..spec }
 }
@@ -156,7 +156,8 @@ fn delete(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Done {
     Ok(answer_and_end(server, conn, Reply::Integer(deleted), &lost))
 }
 
-/// Ends connections; the client that asked is answered first.
+/// Replies to `conn` and closes the connections in `lost`. If `conn` is among them, it is closed
+/// after the reply.
 fn answer_and_end(server: &mut Server, conn: ConnId, reply: Reply, lost: &[ConnId]) -> Answer {
     lost.iter().filter(|&&other| other != conn).for_each(|&other| server.end_client(other));
     if !lost.contains(&conn) {

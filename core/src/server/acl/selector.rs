@@ -1,26 +1,26 @@
-//! A selector: commands, and the keys and channels with which they may be said.
+//! ACL selectors: a set of commands with the keys and channels they may access.
 //!
-//! The rule (Redis 7.0, `acl.c: ACLSetSelector`): rules are read in their order, words in any case.
-//! `+`, `-` and `@` are about commands, `~` and `%` about keys, `&` about channels. A pattern of
-//! keys may hold for reading (`%R~`) or writing (`%W~`) only. Where everything is allowed, no
-//! pattern can be added: whoever does that has made a mistake.
+//! The rule (Redis 7.0, `acl.c: ACLSetSelector`): rules apply in order, and keywords are
+//! case-insensitive. `+`, `-` and `@` concern commands, `~` and `%` keys, and `&` channels. A key
+//! pattern can be read-only (`%R~`) or write-only (`%W~`). Adding a pattern when all keys or
+//! channels are already allowed is an error.
 //!
-//! How we differ: `%~x` names keys for nothing. The real server takes it, and ends when it has to
-//! tell the rule; here it is a mistake.
+//! How we differ: `%~x` grants no access. Redis accepts it and crashes when it has to describe the
+//! rule; here it is a syntax error.
 
 use bytes::Bytes;
 
 use super::commands::{Commands, Right, Table, parent_of};
 use crate::data::{Categories, c_text};
 
-/// With what rules are read.
+/// The server state needed to apply ACL rules.
 pub(super) struct Basis {
     pub table: Table,
-    /// The channels of whoever is new.
+    /// The channels that a new user or selector may access (`acl-pubsub-default`).
     pub channels: Channels,
 }
 
-/// Why a rule is refused.
+/// The reason why an ACL rule is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Fault {
     Unknown,
@@ -33,7 +33,7 @@ pub(super) enum Fault {
 }
 
 impl Fault {
-    /// `acl.c: ACLSetUserStringError`.
+    /// Returns the error message (`acl.c: ACLSetUserStringError`).
     pub fn text(self) -> &'static str {
         match self {
             Fault::Unknown => "Unknown command or category name in ACL",
@@ -59,7 +59,7 @@ impl Fault {
     }
 }
 
-/// What may be done with a key.
+/// Read and write permissions on a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Access {
     reads: bool,
@@ -72,7 +72,7 @@ impl Access {
     const WRITE: Access = Access { reads: false, writes: true };
     const ALL: Access = Access { reads: true, writes: true };
 
-    /// What a command needs that does this to a key (`data::KeyUse`).
+    /// Returns the permissions required by the flags of a key spec (`data::KeyUse`).
     pub fn needed(flags: &[&str]) -> Access {
         let any = |names: &[&str]| names.iter().any(|name| flags.contains(name));
         Access { reads: any(&["access"]), writes: any(&["insert", "delete", "update"]) }
@@ -86,7 +86,7 @@ impl Access {
         self.with(needed) == self
     }
 
-    /// As patterns begin that allow it.
+    /// Returns the prefix of a key pattern that grants these permissions.
     pub fn lead(self) -> &'static str {
         match self {
             Access::READ => "%R~",
@@ -96,14 +96,14 @@ impl Access {
     }
 }
 
-/// A pattern of keys.
+/// A key pattern with the permissions it grants.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Keys {
     pub access: Access,
     pub pattern: Bytes,
 }
 
-/// What patterns allow.
+/// The allowed keys or channels: all, or those that match one of the patterns.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Allowed<T> {
     All,
@@ -124,13 +124,13 @@ pub(super) struct Selector {
 }
 
 impl Selector {
-    /// One that allows nothing, except these channels.
+    /// Creates a selector that allows no commands and no keys, only `channels`.
     pub fn new(channels: Channels) -> Selector {
         let commands = Commands::all(Right::Denied);
         Selector { commands, keys: Allowed::NOTHING, channels }
     }
 
-    /// One that allows everything.
+    /// Creates a selector that allows all commands, keys and channels.
     pub fn free() -> Selector {
         let commands = Commands::all(Right::Granted);
         Selector { commands, keys: Allowed::All, channels: Allowed::All }
@@ -140,7 +140,7 @@ impl Selector {
         self.commands.are_free() && self.keys == Allowed::All && self.channels == Allowed::All
     }
 
-    /// Follows one rule.
+    /// Applies one ACL rule.
     pub fn set(&mut self, basis: &Basis, rule: &Bytes) -> Result<(), Fault> {
         let word = c_text(rule, rule.len());
         match word.to_ascii_lowercase().as_slice() {
@@ -193,7 +193,7 @@ impl Selector {
         Ok(())
     }
 
-    /// `name` may go on with a subcommand or a first argument.
+    /// Applies `+name`, where `name` may end in `|subcommand` or `|first-arg`.
     fn add_command(&mut self, table: &Table, name: &Bytes) -> Result<(), Fault> {
         if let Some(bar) = name.iter().rposition(|&byte| byte == b'|') {
             let command = table.find(&name[..bar]).ok_or(Fault::Unknown)?;
@@ -215,7 +215,7 @@ impl Selector {
     }
 }
 
-/// What `~` or `%R~` allows, and the pattern behind it.
+/// Parses a `~pattern` or `%RW~pattern` rule into its permissions and pattern.
 fn read_keys(rule: &Bytes) -> Result<(Access, Bytes), Fault> {
     if rule[0] == b'~' {
         return Ok((Access::ALL, rule.slice(1..)));
@@ -243,7 +243,8 @@ fn check_pattern(pattern: &[u8]) -> Result<(), Fault> {
     if has_spaces(pattern) { Err(Fault::Syntax) } else { Ok(()) }
 }
 
-/// Whether a text could not be told in a line of rules (`acl.c: ACLStringHasSpaces`).
+/// Whether `text` contains whitespace or NUL, which a rule line cannot represent
+/// (`acl.c: ACLStringHasSpaces`).
 pub(super) fn has_spaces(text: &[u8]) -> bool {
     text.iter().any(|byte| matches!(byte, b' ' | b'\t'..=b'\r' | 0))
 }

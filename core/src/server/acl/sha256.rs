@@ -1,12 +1,12 @@
-//! SHA-256 (FIPS 180-4): the form in which passwords are kept and shown.
+//! SHA-256 (FIPS 180-4), used to hash ACL passwords.
 //!
-//! The rule (Redis 7.0, `acl.c: ACLHashPassword`): a password is kept as its digest, in 64 small
-//! hexadecimal digits.
+//! The rule (Redis 7.0, `acl.c: ACLHashPassword`): a password is stored as its hash, in 64
+//! lowercase hex digits.
 
 use std::fmt::Write;
 
 const BLOCK_BYTES: usize = 64;
-/// The length of the text stands at the end of the last block.
+/// The size of the message length field at the end of the last block.
 const LENGTH_BYTES: usize = 8;
 
 const START: [u32; 8] = [
@@ -87,7 +87,7 @@ const ROUNDS: [u32; 64] = [
     0xc671_78f2,
 ];
 
-/// The digest of a text, in hexadecimal digits.
+/// Returns the SHA-256 hash of `text` in lowercase hex.
 pub(super) fn hex_digest(text: &[u8]) -> String {
     let mut padded = text.to_vec();
     padded.push(0x80);

@@ -1,9 +1,9 @@
-//! A user: whether one can log in as it, with which passwords, and what it may do then.
+//! An ACL user: its on/off state, passwords and selectors.
 //!
 //! The rule (Redis 7.0, `acl.c: ACLSetUser, ACLStringSetUser, ACLMergeSelectorArguments`): a user
-//! has a selector of its own, to which rules outside of parentheses belong, and any number of
-//! others. A call is allowed if any one selector allows all of it. What stands in parentheses may
-//! be spread over several arguments. If one rule is wrong, none is followed.
+//! has a root selector, set by the rules outside parentheses, and any number of additional ones. A
+//! command is allowed if one selector allows it entirely. A parenthesized selector may span several
+//! arguments. If any rule is invalid, none is applied.
 
 use bytes::Bytes;
 
@@ -18,12 +18,12 @@ pub struct User {
     pub(super) state: State,
     pub(super) passwords: Passwords,
     pub(super) payloads: Payloads,
-    /// What it may do: by rules outside of parentheses, and by those within.
+    /// The root selector, set by the rules outside parentheses.
     own: Selector,
     others: Vec<Selector>,
 }
 
-/// Whether one can log in.
+/// Whether a user is enabled, that is, can authenticate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum State {
     On,
@@ -32,13 +32,14 @@ pub(super) enum State {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Passwords {
-    /// Every one is right.
+    /// Any password is accepted (`nopass`).
     Any,
-    /// Those with these digests are.
+    /// The SHA-256 hashes of the accepted passwords.
     OneOf(Vec<String>),
 }
 
-/// What was said of how closely RESTORE looks at what this user gives it. Nothing depends on it.
+/// The `sanitize-payload` / `skip-sanitize-payload` flag for RESTORE. It is stored but has no
+/// effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Payloads {
     Unsaid,
@@ -57,7 +58,7 @@ impl User {
         }
     }
 
-    /// The user `default`, as long as no rule has changed it.
+    /// Creates the user `default` in its initial state, with `password` from `requirepass`.
     pub(super) fn usual(password: &str) -> User {
         let mut user = User::new(Allowed::All);
         user.state = State::On;
@@ -66,7 +67,7 @@ impl User {
         user
     }
 
-    /// `requirepass`: the one password; empty if every one is right
+    /// Replaces all passwords with `password`; an empty one means `nopass`
     /// (`acl.c: ACLUpdateDefaultUserPassword`).
     pub(super) fn set_only_password(&mut self, password: &str) {
         self.passwords = match password {
@@ -75,7 +76,7 @@ impl User {
         };
     }
 
-    /// This user, or a new one, after these rules; the error is the reply.
+    /// Returns a copy of `before`, or a new user, with `rules` applied. `Err` is the error reply.
     pub(super) fn following(
         before: Option<&User>,
         basis: &Basis,
@@ -114,7 +115,7 @@ impl User {
             [b'<' | b'!', ..] => return self.remove_password(&digest(rule)?),
             [b'(', inner @ .., b')'] => {
                 let inner = &rule[1..=inner.len()];
-                // Quotes that are not closed leave nothing, as on the real server.
+                // Unbalanced quotes yield no rules, as in Redis.
                 let rules = split_bytes(inner).unwrap_or_default();
                 let mut selector = Selector::new(basis.channels.clone());
                 rules.iter().try_for_each(|rule| selector.set(basis, rule))?;
@@ -142,7 +143,7 @@ impl User {
         Ok(())
     }
 
-    /// Whether one can log in as this user with a password.
+    /// Whether the user is enabled and `password` is valid for it.
     pub(super) fn accepts(&self, password: &[u8]) -> bool {
         self.state == State::On
             && match &self.passwords {
@@ -153,18 +154,19 @@ impl User {
             }
     }
 
-    /// The first is the user's own.
+    /// Returns all selectors, the root selector first.
     pub(super) fn selectors(&self) -> impl Iterator<Item = &Selector> {
         std::iter::once(&self.own).chain(&self.others)
     }
 
-    /// Whether it may do everything.
+    /// Whether one selector allows all commands, keys and channels.
     pub(super) fn is_free(&self) -> bool {
         self.selectors().any(Selector::is_free)
     }
 }
 
-/// The digest that a rule gives or stands for.
+/// Returns the password hash of a `>`, `<`, `#` or `!` rule, hashing the password if it is in clear
+/// text.
 fn digest(rule: &Bytes) -> Result<String, Fault> {
     const DIGITS: usize = 64;
     let text = &rule[1..];
@@ -176,8 +178,8 @@ fn digest(rule: &Bytes) -> Result<String, Fault> {
     if is_digest { Ok(String::from_utf8_lossy(text).into_owned()) } else { Err(Fault::NoHash) }
 }
 
-/// The rules, those of a selector as one; the error is where a parenthesis was opened that nothing
-/// closes.
+/// Merges the arguments of each parenthesized selector into one rule. `Err` is the argument with
+/// the unmatched parenthesis.
 fn joined(rules: &[Bytes]) -> Result<Vec<Bytes>, &Bytes> {
     let mut whole: Vec<Bytes> = Vec::new();
     let mut open: Option<(&Bytes, Vec<u8>)> = None;

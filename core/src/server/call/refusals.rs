@@ -1,7 +1,8 @@
-//! Why a server refuses a call that it knows: no password, too few replicas, a replica that writes.
+//! The checks that reject a known command: NOAUTH, OOM, NOREPLICAS, READONLY and others.
 //!
-//! The rule (Redis 7.0, `server.c: processCommand`): the numbers are those of `call`, which asks
-//! the rules in this order, some before it is known whose keys these are and the others after.
+//! The rule (Redis 7.0, `server.c: processCommand`): the rule numbers are those of command
+//! dispatch, which runs these checks in order, some before the cluster redirection check and the
+//! rest after it.
 
 use crate::data::{Flags, Reply, Spec};
 use crate::server::Server;
@@ -10,14 +11,14 @@ use crate::server::memory::evict::Room;
 use crate::server::pause::Kind;
 use crate::words::ConnId;
 
-/// A call that is checked.
+/// A command that is being checked, with its client.
 pub(in crate::server) struct Candidate<'a> {
     pub conn: ConnId,
     pub client: &'a Client,
     pub spec: &'static Spec,
-    /// What it may do: its own flags, and for EXEC those of all that it would run.
+    /// The union of the command's flags and, for EXEC, those of the queued commands.
     pub any: Flags,
-    /// What holds for all of it.
+    /// The intersection of the command's flags and, for EXEC, those of the queued commands.
     pub all: Flags,
 }
 
@@ -26,17 +27,17 @@ impl Candidate<'_> {
         self.any.contains(Flags::WRITE)
     }
 
-    /// Which kind of pause holds it.
+    /// Returns the weakest kind of client pause that postpones this command.
     pub fn held_by(&self) -> Kind {
         let may_write = self.is_write() || self.any.contains(Flags::MAY_REPLICATE);
         if may_write { Kind::Writes } else { Kind::All }
     }
 }
 
-/// A rule that may refuse a call.
+/// A check that returns an error reply if it rejects the command.
 pub(in crate::server) type Rule = fn(&Server, &Candidate<'_>) -> Option<Reply>;
 
-/// Before a call is routed, and after.
+/// The checks that run before the ACL and cluster redirection checks; `AFTER` holds the rest.
 pub(in crate::server) const BEFORE: [Rule; 2] = [password_missing, transaction_forbids];
 pub(in crate::server) const AFTER: [Rule; 7] = [
     room_missing,
@@ -48,19 +49,20 @@ pub(in crate::server) const AFTER: [Rule; 7] = [
     monitor_reads,
 ];
 
-/// Rule 2 (`acl.c: authRequired`).
+/// Rule 2: rejects an unauthenticated client with NOAUTH (`acl.c: authRequired`).
 fn password_missing(server: &Server, call: &Candidate<'_>) -> Option<Reply> {
     let missing = server.must_log_in(call.client) && !call.spec.flags.contains(Flags::NO_AUTH);
     missing.then(|| Reply::error("NOAUTH Authentication required."))
 }
 
-/// Rule 2.
+/// Rule 2: rejects a `no_multi` command inside a transaction.
 fn transaction_forbids(_: &Server, call: &Candidate<'_>) -> Option<Reply> {
     let forbidden = call.client.queue().is_some() && call.all.contains(Flags::NO_MULTI);
     forbidden.then(|| Reply::error("ERR Command not allowed inside a transaction"))
 }
 
-/// Rule 4. What is queued needs memory, whatever it is.
+/// Rule 4: rejects a `denyoom` command with OOM. Any queued command is rejected too, since queuing
+/// uses memory.
 fn room_missing(server: &Server, call: &Candidate<'_>) -> Option<Reply> {
     const NEVER_QUEUED: [&str; 4] = ["exec", "discard", "quit", "reset"];
     let is_queued = || call.client.queue().is_some() && !NEVER_QUEUED.contains(&call.spec.name);
@@ -70,12 +72,13 @@ fn room_missing(server: &Server, call: &Candidate<'_>) -> Option<Reply> {
     refused.then(|| Reply::error(error))
 }
 
-/// Rule 4.
+/// Rule 4: rejects a write with NOREPLICAS.
 fn replicas_missing(server: &Server, call: &Candidate<'_>) -> Option<Reply> {
     if call.is_write() { too_few_replicas(server) } else { None }
 }
 
-/// Why no write is served for lack of replicas, if so (`replication.c: checkGoodReplicasStatus`).
+/// Returns the NOREPLICAS error if a master has too few good replicas
+/// (`replication.c: checkGoodReplicasStatus`).
 fn too_few_replicas(server: &Server) -> Option<Reply> {
     let (least, lag_s) =
         (server.config.min_replicas_to_write, server.config.min_replicas_max_lag_s);
@@ -84,7 +87,7 @@ fn too_few_replicas(server: &Server) -> Option<Reply> {
     missing.then(|| Reply::error("NOREPLICAS Not enough good replicas to write."))
 }
 
-/// Rule 5.
+/// Rule 5: rejects a write on a read-only replica.
 fn replica_writes(server: &Server, call: &Candidate<'_>) -> Option<Reply> {
     if call.is_write() { read_only(server) } else { None }
 }
@@ -98,12 +101,13 @@ pub(in crate::server) fn is_read_only(server: &Server) -> bool {
     server.config.replica_read_only.is_on() && server.is_replica()
 }
 
-/// Why a script may not write, if so: the rules 4 and 5.
+/// Returns the READONLY or NOREPLICAS error for a write from a script, if one applies (rules 4 and
+/// 5).
 pub(in crate::server) fn of_write(server: &Server) -> Option<Reply> {
     read_only(server).or_else(|| too_few_replicas(server))
 }
 
-/// Rule 6.
+/// Rule 6: rejects most commands of a subscribed RESP2 client.
 fn listener_may_not(server: &Server, call: &Candidate<'_>) -> Option<Reply> {
     let name = call.spec.name;
     let listens = server.is_in_subscribed_context(call.conn);
@@ -115,12 +119,12 @@ fn listener_may_not(server: &Server, call: &Candidate<'_>) -> Option<Reply> {
     })
 }
 
-/// Rule 7.
+/// Rule 7: rejects a command without the `stale` flag with MASTERDOWN.
 fn data_stale(server: &Server, call: &Candidate<'_>) -> Option<Reply> {
     (is_stale(server) && !call.all.contains(Flags::STALE)).then(stale)
 }
 
-/// Whether a replica has lost its master and may not serve what it has.
+/// Whether this is a replica whose master link is down and `replica-serve-stale-data` is off.
 pub(in crate::server) fn is_stale(server: &Server) -> bool {
     let alone = server.replication.link_phase().is_some() && !server.replication.is_connected();
     alone && !server.config.replica_serve_stale_data.is_on()
@@ -130,12 +134,12 @@ pub(in crate::server) fn stale() -> Reply {
     Reply::error("MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.")
 }
 
-/// Rule 7, while a script does not end.
+/// Rule 7: rejects a command with BUSY while a script is busy.
 fn script_runs(server: &Server, call: &Candidate<'_>) -> Option<Reply> {
     server.scripts.refusal().filter(|_| !call.spec.flags.contains(Flags::ALLOW_BUSY))
 }
 
-/// Rule 7, of monitors.
+/// Rule 7: rejects keyspace access by a MONITOR client.
 fn monitor_reads(server: &Server, call: &Candidate<'_>) -> Option<Reply> {
     let touches = [Flags::WRITE, Flags::READONLY, Flags::MAY_REPLICATE];
     let forbidden =

@@ -1,6 +1,7 @@
-//! Commands that only some versions have, or that these have otherwise.
+//! Commands that only some server versions have, or that differ between versions.
 //!
-//! A profile names the tables of its version. What stands there counts before what all have.
+//! A profile selects the command tables of its version. Their entries take precedence over the
+//! common tables.
 
 use bytes::Bytes;
 
@@ -10,14 +11,14 @@ use crate::data::{NEWER, Row, Spec};
 
 const SINCE_7_2: &[&[ServerRow]] = &[client::SINCE_7_2];
 
-/// The tables of one version.
+/// The extra command tables of one server version.
 #[derive(Clone, Copy)]
 pub struct Additions {
     data: &'static [&'static [Row]],
     server: &'static [&'static [ServerRow]],
 }
 
-/// Tables are the same if they are in one place.
+/// Compares the tables by address.
 impl PartialEq for Additions {
     fn eq(&self, other: &Additions) -> bool {
         std::ptr::eq(self.data, other.data) && std::ptr::eq(self.server, other.server)
@@ -32,7 +33,7 @@ impl Additions {
     pub const VALKEY_8_1: Additions = Additions { data: NEWER[1], server: SINCE_7_2 };
     pub const VALKEY_9: Additions = Additions { data: NEWER[2], server: SINCE_7_2 };
 
-    /// The commands about keys.
+    /// Iterates over the data commands.
     pub fn rows(self) -> impl Iterator<Item = &'static Row> {
         self.data.iter().copied().flatten()
     }
@@ -46,7 +47,7 @@ impl Additions {
         of_data.chain(self.server_rows().map(|row| &row.spec))
     }
 
-    /// The row of a call about keys.
+    /// Looks up the data command named by `call`.
     pub fn row(self, call: &[Bytes]) -> Option<&'static Row> {
         self.rows().find(|row| is_meant(&row.spec, call))
     }
@@ -57,7 +58,7 @@ impl Additions {
     }
 }
 
-/// Whether a call names a command, which may have two words.
+/// Whether `call` names the command or subcommand `spec`, ignoring case.
 pub fn is_meant(spec: &Spec, call: &[Bytes]) -> bool {
     let mut words = spec.name.split('|');
     words.all({

@@ -1,8 +1,9 @@
-//! The CLIENT command: what a client asks about itself and the others.
+//! The CLIENT command and its subcommands.
 //!
-//! The rule (Redis 7.0, `networking.c: clientCommand`). A name is any bytes that can be seen, or
-//! nothing, which takes the name away. REPLY OFF silences replies until REPLY ON, which alone is
-//! answered; SKIP silences the next one. News (pub/sub messages) is no reply, and comes through.
+//! The rule (Redis 7.0, `networking.c: clientCommand`). A name consists of printable ASCII without
+//! spaces; an empty name clears it. REPLY OFF suppresses replies until REPLY ON, the only form that
+//! is itself answered; SKIP suppresses the next reply. Pub/sub messages are not replies and are
+//! always delivered.
 
 use bytes::Bytes;
 
@@ -111,7 +112,7 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[
     },
 ];
 
-/// What libraries tell of themselves. Nothing depends on it, and nobody is told.
+/// CLIENT SETINFO and CLIENT NO-TOUCH (Redis 7.2). Both are validated but have no effect.
 pub(in crate::server) const SINCE_7_2: &[ServerRow] = &[
     ServerRow {
         spec: spec(
@@ -174,8 +175,8 @@ fn pause(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply>
     Ok(Reply::ok())
 }
 
-/// A number of milliseconds as the moment that it means, in ms; 0 means no moment. A sum that is
-/// too great is negative, as in Redis (`timeout.c: getTimeoutFromObjectOrReply`).
+/// Parses a timeout in milliseconds into an absolute deadline; 0 means none. On overflow the result
+/// wraps to a negative value, as in Redis (`timeout.c: getTimeoutFromObjectOrReply`).
 pub fn read_timeout(text: &[u8], now_ms: u64) -> Result<i64, Reply> {
     match data::parse_integer(text) {
         None => Err(Reply::error("ERR timeout is not an integer or out of range")),

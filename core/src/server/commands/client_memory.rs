@@ -1,19 +1,18 @@
-//! What a client takes of its server's memory, as CLIENT LIST shows it.
+//! The memory fields of a client in CLIENT LIST.
 //!
 //! The rule (Redis 7.0, `networking.c: catClientInfoString, getClientMemoryUsage`, `server.c:
-//! clientsCronResizeQueryBuffer, clientsCronResizeOutputBuffer`): a client has a buffer for what it
-//! sends, which goes when it is silent for more than two seconds, and one for replies. Both grow
-//! with what is said, and shrink when little was said for a while. The call that runs is still in
-//! the first one.
+//! clientsCronResizeQueryBuffer, clientsCronResizeOutputBuffer`): a client has a query buffer,
+//! which is freed after more than two idle seconds, and a reply buffer. Both grow with traffic and
+//! shrink after a period of low use. The running command is still in the query buffer.
 //!
-//! How we differ: no allocator is modelled. The sizes are those measured for a client of few words;
-//! they grow and shrink at once. Replies wait in no buffer.
+//! How we differ: no allocator is modeled. The sizes were measured on a client with little traffic,
+//! and they grow and shrink immediately. Pending replies are not counted.
 
 use bytes::Bytes;
 
 use crate::data;
 
-/// The most that was in a buffer lately, in bytes, and the second from which on that is over.
+/// The recent peak size of a buffer in bytes, and the second at which that peak expires.
 #[derive(Clone, Copy, Debug, Default)]
 pub(in crate::server) struct Peak {
     bytes: u64,
@@ -21,12 +20,12 @@ pub(in crate::server) struct Peak {
 }
 
 impl Peak {
-    /// A new client's buffer for replies counts as full at first.
+    /// Returns the initial peak of a new client's reply buffer, which counts as full.
     pub(in crate::server) fn of_newcomer(now_s: u64) -> Peak {
         Peak { bytes: REPLIES_MOST, over_at_s: now_s + 1 }
     }
 
-    /// So much is there now, and counts for so many seconds.
+    /// Records the current size as the peak for `counts_s` seconds, unless the peak is higher.
     pub(in crate::server) fn raise(&mut self, bytes: usize, now_s: u64, counts_s: u64) {
         let bytes = bytes as u64;
         if bytes >= self.at(now_s) {
@@ -42,26 +41,26 @@ impl Peak {
 const REPLIES_LEAST: u64 = 1_024;
 const REPLIES_MOST: u64 = 16_384;
 
-/// What decides it.
+/// The inputs from which a client's memory fields are computed.
 #[derive(Clone, Debug, Default)]
 pub(in crate::server) struct Held {
     pub age_s: u64,
     pub idle_s: u64,
-    /// Its call that runs.
+    /// The arguments of the running command.
     pub call: Vec<Bytes>,
-    /// The most that it said lately, and that was said to it.
+    /// The recent peak sizes of the query buffer and the reply buffer.
     pub peaks: [u64; 2],
-    /// How much of what it sent is no whole call yet.
+    /// The number of unparsed bytes in the query buffer.
     pub unread: usize,
-    /// How many calls wait for EXEC, and what their arguments have in bytes.
+    /// The number of commands queued for EXEC, and the total size of their arguments in bytes.
     pub queued: (usize, u64),
-    /// To how many channels, patterns and shard channels it listens.
+    /// The number of subscribed channels, patterns and shard channels.
     pub listens: [usize; 3],
-    /// What waits for it in the buffer that all replicas share.
+    /// Whether the client references the shared replication buffer.
     pub stream: Stream,
 }
 
-/// Whether a client is fed with the stream of writes.
+/// Whether a client receives the replication stream.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::server) enum Stream {
     #[default]
@@ -70,7 +69,7 @@ pub(in crate::server) enum Stream {
 }
 
 impl Held {
-    /// The fields of its line, from `qbuf` to `tot-mem`.
+    /// Formats the CLIENT LIST fields from `qbuf` to `tot-mem`.
     pub(in crate::server) fn fields(&self) -> String {
         const CLIENT: u64 = 768;
         const INPUT: u64 = 20_474;
@@ -104,12 +103,12 @@ impl Held {
     }
 }
 
-/// A queue has room for two calls, and twice as much whenever it is full.
+/// Returns the size in bytes of a MULTI queue, whose capacity starts at two and doubles when full.
 fn queue(calls: usize) -> u64 {
     if calls == 0 { 0 } else { 24 * calls.next_power_of_two().max(2) as u64 }
 }
 
-/// A hash table and its entries.
+/// Returns the size in bytes of a hash table with its entries.
 fn table(entries: usize) -> u64 {
     if entries == 0 {
         0
@@ -122,7 +121,7 @@ fn table(entries: usize) -> u64 {
 mod tests {
     use super::*;
 
-    /// The lines are those of a real server.
+    /// The expected lines were recorded from a real server.
     #[test]
     fn a_client_takes_what_it_takes_on_a_real_server() {
         let call = ["CLIENT", "LIST"].map(Bytes::from);

@@ -1,8 +1,8 @@
-//! Databases: keyspaces by number, of which a cluster has only the first.
+//! SELECT, MOVE and SWAPDB. A cluster has only database 0.
 //!
-//! The rule (Redis 7.0, `db.c: selectCommand, moveCommand, swapdbCommand`): a node of a cluster
-//! refuses to leave database 0. MOVE has a key, and is redirected before that. How we differ: a
-//! server without a cluster has one database, as if its settings said so.
+//! The rule (Redis 7.0, `db.c: selectCommand, moveCommand, swapdbCommand`): a cluster node refuses
+//! to leave database 0. MOVE takes a key, so it may be redirected first. How we differ: a
+//! standalone server has one database, as if configured with `databases 1`.
 
 use bytes::Bytes;
 
@@ -59,17 +59,18 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[
 
 const OUT_OF_RANGE: &str = "ERR DB index is out of range";
 
-/// How many databases there are; a server alone has one here.
+/// Returns the number of databases; 1 on a standalone server.
 pub(in crate::server) fn count(server: &Server) -> i64 {
     if server.config.cluster_enabled.is_on() { server.profile().databases } else { 1 }
 }
 
-/// The setting `databases`.
+/// Returns the reported value of the `databases` setting.
 pub(in crate::server) fn shown(server: &Server) -> i64 {
     if server.config.cluster_enabled.is_on() { server.profile().databases_shown } else { 1 }
 }
 
-/// Whether a cluster is the reason why there is no other database.
+/// Whether other databases are rejected with "not allowed in cluster mode" rather than "out of
+/// range".
 fn refuses(server: &Server) -> bool {
     server.config.cluster_enabled.is_on() && !server.profile().databases_are_counted
 }

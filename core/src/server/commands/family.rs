@@ -1,8 +1,8 @@
-//! Commands with subcommands.
+//! Container commands, that is, commands with subcommands.
 //!
 //! The rule (Redis 7.0, `server.c: lookupCommandLogic, commandCheckExistence`): the first argument
-//! of such a command names the row; without it the number of arguments is wrong, unless the command
-//! means something alone. The command itself has a description too, which COMMAND shows.
+//! selects the subcommand. Omitting it is an arity error, unless the container is a command by
+//! itself. The container has its own spec, which COMMAND reports.
 
 use bytes::Bytes;
 
@@ -13,11 +13,11 @@ use crate::server::commands::{
 use crate::server::mode::Mode;
 use crate::server::{acl, config, latency, memory, script, slow_log};
 
-/// A command with subcommands, and the rows of these; those that are about keys are rows of
-/// `data`, those about the cluster of the server's mode.
+/// A container command and its server subcommands. Subcommands on keys are in the data tables, and
+/// cluster subcommands come from the server's `Mode`.
 pub(in crate::server) struct Family {
     pub spec: Spec,
-    /// What the command is without a subcommand, if it is anything.
+    /// The command to run when no subcommand is given, if any.
     alone: Option<&'static ServerRow>,
     pub rows: &'static [ServerRow],
 }
@@ -61,7 +61,7 @@ pub(in crate::server) const FAMILIES: &[Family] = &[
 ];
 
 impl Family {
-    /// Every subcommand.
+    /// Iterates over the specs of all subcommands.
     pub(in crate::server) fn subcommands(
         &self,
         mode: &dyn Mode,
@@ -76,7 +76,7 @@ impl Family {
         mode.map(Mode::commands).into_iter().flatten().filter(is_own)
     }
 
-    /// The row of a call's subcommand; the error is the reply.
+    /// Looks up the subcommand named by `args[1]`. `Err` is the error reply.
     pub(in crate::server) fn find(
         &self,
         args: &[Bytes],

@@ -1,8 +1,8 @@
-//! FUNCTION: libraries of functions are loaded, listed and handed on.
+//! The FUNCTION command: loads, lists, dumps and restores function libraries.
 //!
-//! redis-cli asks for the functions of a node before it adds another one, and hands them on. The
-//! rule (Redis 7.0, `functions.c`): LIST, DUMP, RESTORE and FLUSH mean all libraries. What changes
-//! them goes to replicas as it was said.
+//! redis-cli copies the functions of an existing node to a node that it adds. The rule (Redis 7.0,
+//! `functions.c`): LIST, DUMP, RESTORE and FLUSH act on all libraries. Subcommands that modify
+//! libraries are propagated verbatim.
 
 use bytes::Bytes;
 
@@ -19,12 +19,12 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'st
     Spec { name, arity, usage, summary, ..COMMON }
 }
 
-/// One that changes the libraries.
+/// Marks a subcommand as a write that clients send to all shards.
 const fn changes(spec: Spec) -> Spec {
     Spec { flags: spec.flags.with(Flags::WRITE), ..spec }.tips(EVERYWHERE)
 }
 
-/// One that adds to the libraries.
+/// Marks a subcommand as a write that can use more memory (`denyoom`).
 const fn adds(spec: Spec) -> Spec {
     changes(Spec { flags: spec.flags.with(Flags::DENYOOM), ..spec })
 }
@@ -190,7 +190,7 @@ fn delete(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply
     }
 }
 
-/// What changes the libraries goes to replicas, also if there was nothing to change.
+/// Propagates a subcommand that modifies libraries, even if it changed nothing, and returns OK.
 fn changed(server: &mut Server, args: &[Bytes]) -> Reply {
     server.stats.changed(1);
     server.also_propagate(vec![args.into()]);

@@ -1,23 +1,23 @@
-//! HELP, as commands with subcommands give it (Redis 7.0, `networking.c: addReplyHelp`).
+//! The HELP subcommand of container commands (Redis 7.0, `networking.c: addReplyHelp`).
 //!
-//! The texts cross the wire, so they are Redis's own, line by line; they name all subcommands of
-//! Redis 7.0, those that are left out here included.
+//! The texts are visible to clients, so they match Redis line by line. They name all subcommands of
+//! Redis 7.0, including those that are not simulated.
 
 use crate::data::{Group, Reply, Spec};
 use crate::server::commands::{ANY_DATA, Run, ServerRow};
 
-/// A text as a reply: a line to each.
+/// Converts a help text to an array reply with one simple string per line.
 pub fn lines(text: &'static str) -> Reply {
     Reply::Array(text.lines().map(Reply::simple).collect())
 }
 
-/// The row of a HELP.
+/// Builds the spec of a HELP subcommand.
 pub(in crate::server) const fn spec(name: &'static str, group: Group, since: &'static str) -> Spec {
     let summary = "What there is of this command.";
     Spec { name, group, since, arity: 2, flags: ANY_DATA, summary, ..Spec::BLANK }
 }
 
-/// What commands with subcommands about keys have besides these, which stand in `data`.
+/// OBJECT HELP. The other subcommands of OBJECT, XGROUP and XINFO are in the data tables.
 pub(in crate::server) const OF_OBJECT: &[ServerRow] = &[ServerRow {
     spec: spec("object|help", Group::Generic, "6.2.0"),
     run: Run::Reply(|_, _, _| Ok(lines(OBJECT))),

@@ -1,7 +1,7 @@
-//! LOLWUT: the version, where some versions show a picture.
+//! The LOLWUT command, which prints the server version.
 //!
-//! The rule (Redis 7.0, `lolwut.c: lolwutCommand`): a version that has no picture of its own says
-//! only what it is. How we differ: we have no pictures for the versions 5 and 6 either.
+//! The rule (Redis 7.0, `lolwut.c: lolwutCommand`): a version without its own artwork prints only
+//! the version string. How we differ: the artwork of versions 5 and 6 is not implemented either.
 
 use bytes::Bytes;
 

@@ -1,5 +1,5 @@
-//! The commands that need a server, as rows; with those of `data` and those of the server's mode
-//! they are one registry.
+//! The table of commands that need server state, and command lookup across this table, the data
+//! commands and those of the server's `Mode`.
 
 pub(in crate::server) mod additions;
 pub(in crate::server) mod catalogue;
@@ -31,33 +31,33 @@ use crate::server::{
 use crate::words::{ByName, ConnId};
 use family::{FAMILIES, Family};
 
-/// One command of a server.
+/// A command table entry: the spec and handler of a command that needs server state.
 #[derive(Debug)]
 pub(in crate::server) struct ServerRow {
     pub spec: Spec,
     pub run: Run,
 }
 
-/// What a row's function gives; `Err` is an error reply.
+/// The result of a command handler; `Err` is an error reply.
 pub(in crate::server) type Done = Result<Answer, Reply>;
 
-/// The function that does a row's command for a client, whose number of arguments was checked.
+/// A command handler. The arity is checked before it is called.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::server) enum Run {
-    /// It gives the one reply.
+    /// Returns exactly one reply.
     Reply(fn(&mut Server, ConnId, &[Bytes]) -> Result<Reply, Reply>),
-    /// It gives any number of replies, or blocks the client.
+    /// May send any number of replies, or block the client.
     Answer(fn(&mut Server, ConnId, &[Bytes]) -> Done),
-    /// The same, and it asks for more than the server knows.
+    /// Like `Answer`, but also has access to the server's `Mode`.
     Asks(fn(&mut Server, &mut dyn Mode, ConnId, &[Bytes]) -> Done),
 }
 
-/// A command of any table.
+/// A command found in one of the command tables.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::server) enum Command {
     Data(&'static Row),
     Server(&'static ServerRow),
-    /// The mode knows how it is run.
+    /// A command implemented by the server's `Mode`.
     Mode(&'static Spec),
 }
 
@@ -71,7 +71,7 @@ impl Command {
     }
 }
 
-/// A call, and what its table says of its command.
+/// A command's spec together with the arguments of one invocation.
 #[derive(Clone, Copy)]
 pub struct Asked<'a> {
     pub spec: &'static Spec,
@@ -84,7 +84,7 @@ impl<'a> Asked<'a> {
     }
 }
 
-/// The tables of commands without subcommands.
+/// The tables of server commands that have no subcommands.
 pub(in crate::server) const TABLES: &[&[ServerRow]] = &[
     ROWS,
     login::ROWS,
@@ -101,13 +101,13 @@ pub(in crate::server) const TABLES: &[&[ServerRow]] = &[
     replication::ROWS,
 ];
 
-/// A word as errors repeat it.
+/// Formats an argument for an error message: cut at the first NUL, as lossy UTF-8.
 pub(in crate::server) fn typed(word: &[u8]) -> Cow<'_, str> {
     String::from_utf8_lossy(data::c_text(word, word.len()))
 }
 
-/// The error of a subcommand that takes a varying number of arguments, but not this many
-/// (`networking.c: addReplySubcommandSyntaxError`).
+/// Returns the error for a variadic subcommand with an invalid number of arguments (`networking.c:
+/// addReplySubcommandSyntaxError`).
 pub fn wrong_subcommand(args: &[Bytes]) -> Reply {
     let text = |arg: &Bytes| String::from_utf8_lossy(data::c_text(arg, 128)).into_owned();
     let (command, typed) = (text(&args[0]).to_ascii_uppercase(), text(&args[1]));
@@ -116,15 +116,16 @@ pub fn wrong_subcommand(args: &[Bytes]) -> Reply {
     ))
 }
 
-/// Every command of a server, subcommands included, and no command that only has them.
+/// Iterates over the specs of all data and server commands, including subcommands but not their
+/// containers.
 pub fn specs() -> impl Iterator<Item = &'static Spec> {
     let own =
         TABLES.iter().copied().flatten().chain(FAMILIES.iter().flat_map(|family| family.rows));
     data::rows().map(|row| &row.spec).chain(own.map(|row| &row.spec))
 }
 
-/// The command that a call names; the error is the reply. Without a mode, only those are found
-/// that may be in a stream of writes.
+/// Looks up the command named by `args`. `Err` is the error reply. Without a `mode`, only the
+/// common tables are searched, which cover all commands of the replication stream.
 pub(in crate::server) fn find(args: &[Bytes], mode: Option<&dyn Mode>) -> Result<Command, Reply> {
     let name = args.first().expect("a call has a name");
     if let Some(mode) = mode.filter(|mode| !mode.keeps(name)) {
@@ -145,12 +146,13 @@ pub(in crate::server) fn find(args: &[Bytes], mode: Option<&dyn Mode>) -> Result
     BY_NAME.get(name).map(Command::Server).ok_or_else(|| data::unknown_command(args))
 }
 
-/// The command with subcommands that has this name, in any case.
+/// Looks up a container command by name, ignoring case.
 pub(in crate::server) fn family(name: &[u8]) -> Option<&'static Family> {
     FAMILIES.iter().find(|family| name.eq_ignore_ascii_case(family.spec.name.as_bytes()))
 }
 
-/// The name under which a call counts; a family's own if no subcommand is named.
+/// Returns the name under which a command is counted in the statistics: that of the container if no
+/// subcommand is given, `None` if the command is unknown.
 pub(in crate::server) fn name(args: &[Bytes], mode: &dyn Mode) -> Option<&'static str> {
     match (find(args, Some(mode)), args) {
         (Ok(command), _) => Some(command.spec().name),
@@ -159,20 +161,22 @@ pub(in crate::server) fn name(args: &[Bytes], mode: &dyn Mode) -> Option<&'stati
     }
 }
 
-/// A row's function runs while its client is there.
+/// The `expect` message for looking up the calling client, which stays connected while its handler
+/// runs.
 pub(in crate::server) const CONNECTED: &str = "the client of a call is connected";
 
-/// What needs neither loaded nor fresh data.
+/// The flags of a command that is allowed while loading and on a stale replica.
 pub(in crate::server) const ANY_DATA: Flags = Flags::LOADING.with(Flags::STALE);
-/// The same, of what administrators say.
+/// The flags of an admin command that is allowed while loading and on a stale replica.
 pub(in crate::server) const ADMIN: Flags = ANY_DATA.with(Flags::ADMIN).with(Flags::NOSCRIPT);
-/// What administrators say once the data is loaded.
+/// The flags of an admin command that needs the dataset to be loaded.
 pub(in crate::server) const ADMIN_WITH_DATA: Flags =
     Flags::ADMIN.with(Flags::NOSCRIPT).with(Flags::NO_ASYNC_LOADING);
-/// What anybody may say, whatever data there is, also while a script runs.
+/// The flags of a fast command that is allowed while loading, on a stale replica and during a busy
+/// script.
 pub(in crate::server) const QUICK: Flags =
     ANY_DATA.with(Flags::NOSCRIPT).with(Flags::FAST).with(Flags::ALLOW_BUSY);
-/// The same, also before a password is given.
+/// The flags of `QUICK`, for a command that is also allowed before authentication.
 pub(in crate::server) const ANY_TIME: Flags = QUICK.with(Flags::NO_AUTH);
 
 const fn spec(name: &'static str, arity: i32, summary: &'static str) -> Spec {

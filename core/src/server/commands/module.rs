@@ -1,6 +1,6 @@
-//! MODULE, of a server that has none.
+//! The MODULE command, for a server without modules.
 //!
-//! Tools and clients ask these before or while they do something else. The rule (Redis 7.0,
+//! Tools and clients send these subcommands as part of other tasks. The rule (Redis 7.0,
 //! `module.c: moduleCommand`). How we differ: there are no modules.
 
 use crate::data::{Flags, Group, Reply, Spec};
@@ -22,7 +22,7 @@ const fn module(name: &'static str, arity: i32, usage: &'static str, since: &'st
     }
 }
 
-/// What a server says that was started without `enable-module-command`.
+/// A handler that returns the error of a server started without `enable-module-command`.
 const fn not_allowed() -> Run {
     Run::Reply(|_, _, _| {
         Err(Reply::error(

@@ -1,8 +1,8 @@
-//! The commands of pub/sub, as rows (Redis 7.0, `pubsub.c`).
+//! The pub/sub commands (Redis 7.0, `pubsub.c`).
 //!
-//! A client that listens to something in RESP2 may not say much else, since what it hears and what
-//! it is answered look alike there; and its PING has another form. In RESP3 pushes are marked, and
-//! nothing is forbidden.
+//! A subscribed RESP2 client may run only a few commands, because messages and replies look alike
+//! in RESP2, and its PING reply has a different form. RESP3 marks push messages, so it has no such
+//! restriction.
 
 use bytes::Bytes;
 
@@ -180,20 +180,21 @@ pub(in crate::server) const INTROSPECTION: &[ServerRow] = &[
     },
 ];
 
-/// Delivers a message here, and has others told of it; the reply is how many heard it here.
+/// Delivers a message to local subscribers and forwards it to other nodes. Replies with the number
+/// of local receivers.
 fn publish(server: &mut Server, mode: &mut dyn Mode, reach: Reach, args: &[Bytes]) -> Done {
     let said = Publication { channel: args[1].clone(), message: args[2].clone() };
     let heard = server.deliver(reach, &said);
     mode.publish(server, said, reach);
-    // In a cluster the message goes from node to node instead.
+    // In a cluster the message travels over the cluster bus instead of the replication stream.
     if !server.config.cluster_enabled.is_on() {
         server.also_propagate(vec![args.into()]);
     }
     Ok(Reply::Integer(heard as i64).into())
 }
 
-/// Each name is answered with a message of its own. In a transaction Redis allows it to channels
-/// and patterns only.
+/// Subscribes to each name, with one confirmation each. SSUBSCRIBE is rejected inside a
+/// transaction, as in Redis.
 fn subscribe(server: &mut Server, conn: ConnId, kind: Kind, args: &[Bytes]) -> Done {
     let is_in_transaction = server.client(conn).is_some_and(|client| client.queue().is_some());
     if kind == Kind::Shard && is_in_transaction {
@@ -226,7 +227,7 @@ fn counts(server: &Server, kind: Kind, args: &[Bytes]) -> Reply {
     Reply::Array(pairs.collect())
 }
 
-/// The answer to a listener's PING.
+/// Returns the reply to PING in the subscribed context.
 pub(in crate::server) fn pong(spec: &Spec, args: &[Bytes]) -> Reply {
     let message = match args {
         [_] => Bytes::new(),
@@ -236,8 +237,8 @@ pub(in crate::server) fn pong(spec: &Spec, args: &[Bytes]) -> Reply {
     Reply::Array(vec![Reply::bulk("pong"), Reply::Bulk(message)])
 }
 
-/// Whether a command is about shard channels, whose slots are served as those of keys are, but
-/// without the keys that may be missing.
+/// Whether a command takes shard channels. These are routed by slot like keys, but without the
+/// check for missing keys.
 pub fn is_about_shard_channels(spec: &Spec) -> bool {
     spec.flags.contains(Flags::PUBSUB) && spec.keys != KeySpec::NONE
 }

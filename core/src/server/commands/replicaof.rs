@@ -1,8 +1,8 @@
-//! Commands that hand out the roles of master and replica.
+//! The REPLICAOF, SLAVEOF and FAILOVER commands.
 //!
-//! The rule (Redis 7.0, `replication.c: replicaofCommand, failoverCommand`): a cluster hands out
-//! its roles itself, so a node refuses these, whatever their arguments are. What a server without a
-//! cluster does is in `own_role` and `swap_roles`.
+//! The rule (Redis 7.0, `replication.c: replicaofCommand, failoverCommand`): a cluster assigns
+//! roles itself, so a cluster node rejects these commands whatever their arguments. A standalone
+//! server executes them.
 
 use bytes::Bytes;
 
@@ -22,7 +22,7 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str, since: &'stat
     Spec { name, arity, usage, since, ..COMMON }
 }
 
-/// REPLICAOF, by one of its names.
+/// Builds the table entry of REPLICAOF or its alias SLAVEOF.
 const fn replicaof(name: &'static str, since: &'static str) -> ServerRow {
     let spec = spec(name, 3, "host port", since);
     let flags = spec.flags.with(Flags::NO_ASYNC_LOADING);

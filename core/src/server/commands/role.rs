@@ -7,7 +7,7 @@ use crate::server::replication::LinkPhase;
 use crate::server::replication::attached::Replica;
 use crate::words::ConnId;
 
-/// The node's part in replication.
+/// Returns the reply of ROLE.
 pub(in crate::server) fn role(server: &Server, client: ConnId) -> Reply {
     let Some(source) = &server.replication.source else { return master_role(server, client) };
     let connected = source.phase == LinkPhase::Connected;
@@ -34,7 +34,7 @@ fn master_role(server: &Server, client: ConnId) -> Reply {
     ])
 }
 
-/// What the server says of itself to a client that says hello.
+/// Returns the reply of HELLO.
 pub(in crate::server) fn hello(server: &Server, conn: ConnId) -> Reply {
     let (replica, client) = (server.is_replica(), server.client(conn).expect(CONNECTED));
     let field = |name: &'static str, value: Reply| (Reply::bulk(name), value);

@@ -1,35 +1,36 @@
-//! Rules that are broken on purpose.
+//! Fault injection: protocol rules that can be broken on purpose.
 //!
-//! A check that never fails may be unable to. So a test breaks a rule and sees that an invariant,
-//! or the comparison with a real cluster, notices. A lesson breaks one to show what it is good for.
+//! A check that never fails may be unable to fail. So a test breaks a rule and verifies that an
+//! invariant, or the comparison with a real cluster, detects it. A lesson breaks a rule to show why
+//! it exists.
 
 use serde::{Deserialize, Serialize};
 
-/// A rule that the nodes, or the network, do not keep.
+/// A protocol rule that the nodes or the network violate on purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum BrokenRule {
-    /// A voter does not remember that it voted in this epoch, or about this master.
+    /// A voter does not record that it has voted in this epoch or for this master's failover.
     ForgetsVotes,
-    /// A replica asks for votes in the epoch that is, without raising it, and takes its own wish
-    /// for a majority.
+    /// A replica requests votes without incrementing the current epoch, and assumes that it has a
+    /// majority.
     ElectsItself,
-    /// A node takes the current epoch of every message, even if it is lower.
+    /// A node adopts the current epoch of every message, even a lower one.
     EpochFalls,
-    /// A replica counts every command of the stream twice.
+    /// A replica adds every command of the replication stream to its offset twice.
     CountsTwice,
-    /// A master never gives way to a greater config epoch.
+    /// A master never gives up slots to a node with a greater config epoch.
     NeverYields,
-    /// Who claims slots against a greater config epoch is not told.
+    /// A node that claims slots with an outdated config epoch gets no UPDATE message.
     WithholdsUpdates,
-    /// Clients are sent on for this once where they should be sent on for good.
+    /// Clients are redirected with ASK where MOVED is due.
     AsksForMoved,
-    /// A cut of one way loses messages and leaves connections alone, as if they were datagrams.
+    /// A one-way partition drops messages without affecting connections, as if they were datagrams.
     CutsDatagrams,
 }
 
 impl BrokenRule {
-    /// All rules, by the names that one types.
+    /// All rules, with the names that users type.
     pub const ALL: [(&str, BrokenRule); 8] = [
         ("forgets-votes", BrokenRule::ForgetsVotes),
         ("elects-itself", BrokenRule::ElectsItself),
@@ -41,6 +42,7 @@ impl BrokenRule {
         ("cuts-datagrams", BrokenRule::CutsDatagrams),
     ];
 
+    /// Looks up a rule by its kebab-case name, ignoring case.
     pub fn named(name: &str) -> Option<BrokenRule> {
         BrokenRule::ALL
             .iter()
@@ -48,6 +50,7 @@ impl BrokenRule {
             .map(|&(_, rule)| rule)
     }
 
+    /// Returns the rule's kebab-case name.
     pub fn name(self) -> &'static str {
         BrokenRule::ALL.iter().find(|(_, rule)| *rule == self).map_or("", |(name, _)| name)
     }

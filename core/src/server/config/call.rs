@@ -1,11 +1,11 @@
-//! CONFIG: reading, changing and keeping settings while the node runs.
+//! The CONFIG command: reads, changes and persists settings at run time.
 //!
-//! The rule (Redis 7.0, `config.c: configGetCommand, configSetCommand, configRewriteCommand`):
-//! GET takes names and patterns, and gives each setting once, under the name by which it was found
-//! first. SET takes pairs and sets all of them or none: first every name is looked at, then every
-//! value. REWRITE writes what is set into the file that the next start reads. How we differ: GET
-//! answers in the order of the table, where Redis has the order of a hash table; there always is a
-//! file to rewrite; and a node listens on its own port only, as if all others were in use.
+//! The rule (Redis 7.0, `config.c: configGetCommand, configSetCommand, configRewriteCommand`): GET
+//! takes names and patterns and returns each setting once, under the name that matched first. SET
+//! takes pairs and applies all or none: it validates all names, then all values. REWRITE saves the
+//! current settings to the file that the next start reads. How we differ: GET replies in table
+//! order, Redis in hash table order; there is always a file to rewrite; and a node can listen only
+//! on its own port, as if all others were in use.
 
 use bytes::Bytes;
 
@@ -65,7 +65,8 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[
     },
 ];
 
-/// The values of passwords (`config.c: SENSITIVE_CONFIG`).
+/// Whether argument `place` of CONFIG SET is a credential that must be redacted
+/// (`config.c: SENSITIVE_CONFIG`).
 fn is_secret(args: &[Bytes], place: usize) -> bool {
     const SECRET: [&[u8]; 3] = [b"requirepass", b"masterauth", b"masteruser"];
     let is_value = place >= 3 && place % 2 == 1;
@@ -119,7 +120,8 @@ fn set(server: &mut Server, args: &[Bytes]) -> Result<Reply, Reply> {
     Ok(Reply::ok())
 }
 
-/// The settings that are named; the error is the reply.
+/// Looks up the settings named in CONFIG SET, rejecting unknown, immutable and duplicate ones.
+/// `Err` is the error reply.
 fn find_all(args: &[Bytes]) -> Result<Vec<Entry>, Reply> {
     let mut entries: Vec<Entry> = Vec::new();
     for name in args.iter().step_by(2) {

@@ -1,4 +1,4 @@
-//! redis.conf: reading it, and saying which of its directives the simulator ignores.
+//! Parses redis.conf and reports the directives that the simulator ignores.
 //!
 //! The format is that of Redis 7.0 (`config.c: loadServerConfigFromString`): one directive per
 //! line, arguments split as in redis-cli, `#` only at the start of a line. `save` and
@@ -11,19 +11,20 @@ use super::rows::{READ_BY_NAME, ROWS};
 use super::value::{Entry, Place, Row};
 use crate::words::split_args;
 
-/// A line of a redis.conf that a server would refuse.
+/// An error in a line of redis.conf.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}: {message}")]
 pub struct ConfError {
-    /// From 1.
+    /// The line number, starting at 1.
     pub line: usize,
+    /// The description of the error.
     pub message: String,
 }
 
 const ACCUMULATING: [&str; 2] = ["save", "client-output-buffer-limit"];
 
 impl Row {
-    /// Whether the setting is accepted and shown, but read by nothing.
+    /// Whether the setting is accepted and reported, but has no effect.
     fn is_inert(&self) -> bool {
         matches!(self.place, Place::Shown(_) | Place::Hidden(_))
             && !READ_BY_NAME.contains(&self.name)
@@ -46,7 +47,7 @@ impl Config {
             }
             let row = Entry::find(name.as_bytes()).map(|entry| entry.row);
             let has_effect = match row.filter(|row| row.fixed().is_none()) {
-                // It names addresses and host names that a simulated node never resolves.
+                // `bind` names addresses and host names that a simulated node never resolves.
                 Some(_) if name == "bind" => false,
                 Some(row) => {
                     self.set_at_start(&name, &value).map_err(wrong)?;
@@ -64,7 +65,8 @@ impl Config {
         Ok(ignored)
     }
 
-    /// [`Config::set`] for the settings with which nodes start. A saved run has one line for each.
+    /// Like [`Config::set`], for startup settings. Rejects control characters, because a saved run
+    /// stores each setting on one line.
     pub fn set_at_start(&mut self, name: &str, value: &str) -> Result<(), String> {
         if value.contains(char::is_control) {
             return Err(format!("{name} takes one line of text, without control characters"));
@@ -77,7 +79,7 @@ impl Config {
         Entry::find(name.as_bytes()).is_some_and(|entry| entry.row.fixed().is_none())
     }
 
-    /// The settings that CONFIG SET accepts and that change nothing.
+    /// Iterates over the settings that CONFIG SET accepts but that have no effect.
     pub fn inert_names() -> impl Iterator<Item = &'static str> {
         ROWS.iter().filter(|row| row.is_inert()).map(|row| row.name)
     }
@@ -87,12 +89,13 @@ impl Config {
         Entry::find(name.as_bytes()).is_some_and(|entry| entry.row.is_inert())
     }
 
-    /// The sentence that names settings without effect; `None` if there are none.
+    /// Formats a note that lists settings without effect; `None` if there are none.
     pub fn note_on(ignored: &[String]) -> Option<String> {
         (!ignored.is_empty()).then(|| format!("no effect in the simulator: {}", ignored.join(", ")))
     }
 
-    /// [`Config::note_on`] the settings of a typed line, if it is CONFIG SET or `$ config`.
+    /// Returns the [`Config::note_on`] note for an input line, if it is a CONFIG SET or `$ config`
+    /// of settings without effect.
     pub fn note_on_line(line: &str) -> Option<String> {
         let words = split_args(line).ok()?;
         let is_prompt = |word: &&bytes::Bytes| word.ends_with(b">") || word[..] == *b"$";

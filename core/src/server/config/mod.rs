@@ -1,15 +1,14 @@
-//! The settings of a node.
+//! The configuration of a node.
 //!
-//! The problem: dozens of settings decide how a node behaves, people read and change them while it
-//! runs, and each has a type, bounds and an exact text of refusal. The idea: a setting is one row
-//! (`rows`): its name and alias, what it may be (`value`), and where its value lies. CONFIG
-//! (`call`), `$ config` and a run as text all read the same rows.
+//! The problem: dozens of settings control a node, users read and change them at run time, and each
+//! has a type, bounds and an exact error message. The idea: each setting is one table entry with
+//! its name, alias, valid values and storage. CONFIG, `$ config` and saved runs all use the same
+//! table.
 //!
-//! The rule (Redis 7.0, `config.c`): a setting belongs to the file that the process was started
-//! with; CONFIG SET changes it until the end of the process, CONFIG REWRITE writes it into the
-//! file. How we differ: there is a row for whatever concerns clusters, replication, memory,
-//! persistence and latency, and for nothing else. Some rows are only kept and shown, nothing reads
-//! them; `docs/FIDELITY.md` lists them.
+//! The rule (Redis 7.0, `config.c`): settings come from the file that the process was started with.
+//! CONFIG SET changes one until the process exits; CONFIG REWRITE writes it to the file. How we
+//! differ: the table covers only clustering, replication, memory, persistence and latency. Some
+//! settings are only stored and reported and have no effect; `docs/FIDELITY.md` lists them.
 
 pub mod broken_rule;
 pub(super) mod call;
@@ -36,23 +35,33 @@ use value::Entry;
 /// The settings of one node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// `cluster-enabled`: whether the server is a node of a cluster from its start on.
+    /// `cluster-enabled`: whether the server runs as a cluster node. Fixed at startup.
     pub cluster_enabled: Switch,
     /// Whether the process was started with `--sentinel`.
     pub sentinel: Switch,
-    /// `replicaof`: the master of a server without a cluster.
+    /// `replicaof`: the master of a standalone server.
     pub replica_of: Option<Addr>,
     /// `cluster-node-timeout`, in milliseconds.
     pub node_timeout_ms: u64,
-    /// `cluster-replica-validity-factor`; 0 lets a replica with data of any age stand for election.
+    /// `cluster-replica-validity-factor`; 0 lets a replica start a failover however stale its data
+    /// is.
     pub replica_validity_factor: u64,
-    /// `cluster-migration-barrier`: as many good replicas a master keeps.
+    /// `cluster-migration-barrier`: how many working replicas a master must keep for another one to
+    /// migrate away.
     pub migration_barrier: u64,
+    /// `cluster-allow-replica-migration`: whether a replica may move to a master that has none.
     pub allow_replica_migration: Switch,
+    /// `cluster-require-full-coverage`: whether the cluster is down while any slot is not served.
     pub require_full_coverage: Switch,
+    /// `cluster-replica-no-failover`: disables automatic failover by this replica.
     pub replica_no_failover: Switch,
+    /// `cluster-allow-reads-when-down`: whether reads are served while the cluster is down.
     pub allow_reads_when_down: Switch,
+    /// `cluster-allow-pubsubshard-when-down`: whether sharded pub/sub is served while the cluster
+    /// is down.
     pub allow_pubsubshard_when_down: Switch,
+    /// `cluster-preferred-endpoint-type`: how nodes are addressed in redirections and CLUSTER
+    /// SLOTS.
     pub preferred_endpoint: Endpoint,
     /// `cluster-announce-hostname`; empty if there is none.
     pub announce_hostname: String,
@@ -68,65 +77,81 @@ pub struct Config {
     pub repl_timeout_s: u64,
     /// `repl-backlog-size`, in bytes.
     pub repl_backlog_bytes: u64,
-    /// `repl-backlog-ttl`, in seconds; 0 keeps the backlog for ever.
+    /// `repl-backlog-ttl`, in seconds; 0 keeps the backlog forever.
     pub repl_backlog_ttl_s: u64,
     /// `repl-diskless-sync-delay`, in seconds.
     pub repl_sync_delay_s: u64,
+    /// `replica-serve-stale-data`: whether a replica serves commands while its master link is down.
     pub replica_serve_stale_data: Switch,
+    /// `replica-read-only`: whether a replica rejects writes from clients.
     pub replica_read_only: Switch,
+    /// `replica-priority`: Sentinel promotes replicas with lower values first, and never one
+    /// with 0.
     pub replica_priority: u64,
+    /// `min-replicas-to-write`: how many good replicas a master needs to accept writes; 0 disables
+    /// the check.
     pub min_replicas_to_write: u64,
     /// `min-replicas-max-lag`, in seconds.
     pub min_replicas_max_lag_s: u64,
-    /// `maxclients`.
+    /// `maxclients`: the connection limit, including cluster bus links.
     pub clients_max: u64,
-    /// `client-query-buffer-limit`: how many bytes of what a client sent may wait.
+    /// `client-query-buffer-limit`: the limit on a client's buffered input, in bytes.
     pub query_buffer_max: u64,
-    /// `timeout`: for how many seconds a client may be silent; 0 is for ever.
+    /// `timeout`: the idle time in seconds after which a client is closed; 0 disables it.
     pub client_timeout_s: u64,
-    /// `tracking-table-max-keys`; 0 if there may be any number.
+    /// `tracking-table-max-keys`; 0 is no limit.
     pub tracked_keys_max: u64,
-    /// `requirepass`; empty if everybody is let in.
+    /// `requirepass`; empty if no password is required.
     pub require_pass: String,
-    /// `masteruser`, and the password that a replica gives to its master; empty if it gives none.
+    /// `masteruser`: the user as which a replica authenticates to its master; empty means
+    /// `default`.
     pub master_user: String,
+    /// `masterauth`: the password that a replica sends to its master; empty if it sends none.
     pub master_auth: String,
     /// `maxmemory`, in bytes; 0 is no limit.
     pub memory_max: u64,
+    /// `maxmemory-policy`: which keys are evicted at the memory limit.
     pub memory_policy: Policy,
-    /// `maxmemory-samples`: how many keys are looked at for each that goes.
+    /// `maxmemory-samples`: how many keys are sampled per eviction.
     pub memory_samples: u64,
-    /// `replica-ignore-maxmemory`.
+    /// `replica-ignore-maxmemory`: whether a replica leaves eviction to its master.
     pub ignores_memory_max: Switch,
+    /// `lfu-log-factor`: higher values make the LFU counter grow more slowly.
     pub lfu_log_factor: u64,
     /// `lfu-decay-time`, in minutes.
     pub lfu_decay_minutes: u64,
+    /// `latency-tracking`: whether per-command latency histograms are reported.
     pub latency_tracking: Switch,
-    /// `latency-monitor-threshold`, in milliseconds; 0 keeps nothing.
+    /// `latency-monitor-threshold`, in milliseconds; 0 disables the latency monitor.
     pub latency_least_ms: u64,
-    /// `appendonly`.
+    /// `appendonly`: whether writes are logged to the AOF.
     pub append_only: Switch,
+    /// `appendfsync`: when the AOF is synced to disk.
     pub append_fsync: Fsync,
-    /// `notify-keyspace-events`.
+    /// `notify-keyspace-events`: the enabled event classes, as flag letters.
     pub key_events: String,
-    /// Up to which size values keep their small forms.
+    /// The size limits of values, such as the thresholds of the compact encodings.
     pub sizes: Sizes,
-    /// `save`: pairs of seconds and changes.
+    /// `save`: the save points, as space-separated pairs of seconds and changes.
     pub save: String,
     /// `shutdown-timeout`, in seconds.
     pub shutdown_timeout_s: u64,
-    /// The lines `user` of the configuration; none if nobody has changed the rules of users.
+    /// The ACL users from the `user` lines of the configuration; empty if the ACL rules are
+    /// unchanged.
     pub users: Users,
-    /// Values of which nothing depends, and those beyond what makes a difference, as they are
-    /// shown.
+    /// The reported values of settings that have no field, and the original values of those that
+    /// were clamped.
     pub shown: BTreeMap<&'static str, String>,
 }
 
-/// What `cluster-preferred-endpoint-type` names.
+/// A value of `cluster-preferred-endpoint-type`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Endpoint {
+    /// `ip`: the node's IP address.
     Ip,
+    /// `hostname`: the node's announced host name.
     Hostname,
+    /// `unknown-endpoint`: no host, so that clients reuse the one they are connected to.
     Unknown,
 }
 
@@ -187,12 +212,12 @@ impl Default for Config {
 }
 
 impl Config {
-    /// The names of all settings that can be changed, in the order of the table.
+    /// Iterates over the names of all mutable settings, in table order.
     pub fn names() -> impl Iterator<Item = &'static str> {
         rows::ROWS.iter().filter(|row| row.fixed().is_none()).map(|row| row.name)
     }
 
-    /// Writes one setting; the error says what would have been right.
+    /// Sets one setting by name. The error message describes the valid values.
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), String> {
         let Some(entry) = Entry::find(name.as_bytes()) else {
             return Err(format!("there is no setting {name}: CONFIG GET * lists all settings"));
@@ -203,13 +228,13 @@ impl Config {
         entry.row.write(self, value).map_err(|_| format!("{name} takes {}", entry.row.expects()))
     }
 
-    /// A setting that is a whole number.
+    /// Returns the value of an integer setting. Panics if there is no such setting.
     pub(super) fn whole_number(&self, name: &str) -> i64 {
         let entry = Entry::find(name.as_bytes()).expect("it is a row of the table");
         entry.row.read(self).parse().expect("only whole numbers are accepted")
     }
 
-    /// What a server calls itself: a node of a cluster, a Sentinel, or one that stands alone.
+    /// Returns the mode that INFO and HELLO report: `cluster`, `sentinel` or `standalone`.
     pub(super) fn mode_name(&self) -> &'static str {
         match (self.cluster_enabled, self.sentinel) {
             (Switch::Yes, _) => "cluster",
@@ -218,7 +243,7 @@ impl Config {
         }
     }
 
-    /// What is remembered of the uses of keys.
+    /// Returns which access statistic is kept per key: LRU time or LFU counter.
     pub(super) fn uses(&self) -> Uses {
         if self.memory_policy.order() != Some(Order::Uses) {
             return Uses::Last;
@@ -226,25 +251,26 @@ impl Config {
         Uses::Often { log_factor: self.lfu_log_factor, decay_minutes: self.lfu_decay_minutes }
     }
 
-    /// Whether keys share small integers: not if each must remember when it was used.
+    /// Returns whether small integers are shared objects. They are not under LRU or LFU eviction,
+    /// where each value needs its own access statistic.
     pub(super) fn integers(&self) -> Integers {
         let goes_by_use = matches!(self.memory_policy.order(), Some(Order::LastUse | Order::Uses));
         if self.memory_max > 0 && goes_by_use { Integers::Own } else { Integers::Shared }
     }
 
-    /// Of which events of keys somebody may want to hear.
+    /// Returns the event classes enabled by `notify-keyspace-events`.
     pub(super) fn key_classes(&self) -> Classes {
         Classes::parse(&self.key_events).expect("only letters of classes are accepted")
     }
 
-    /// The save points: so many changes in so many seconds, as (seconds, changes).
+    /// Returns the save points as `(seconds, changes)`.
     pub(super) fn save_points(&self) -> Vec<(u64, u64)> {
         let numbers: Vec<u64> =
             self.save.split_ascii_whitespace().filter_map(|word| word.parse().ok()).collect();
         numbers.chunks_exact(2).map(|pair| (pair[0], pair[1])).collect()
     }
 
-    /// The settings that are not what they usually are, as names and values.
+    /// Returns the names and values of the settings that differ from their defaults.
     pub fn changed(&self) -> Vec<(&'static str, String)> {
         let usual = Config::default();
         let modifiable = rows::ROWS.iter().filter(|row| row.fixed().is_none());

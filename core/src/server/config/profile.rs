@@ -1,9 +1,8 @@
-//! The profile: rules that differ between versions of Redis and Valkey, as named fields.
+//! Profiles: the behavior that differs between versions of Redis and Valkey, as named fields.
 //!
-//! Nowhere else is a version tested. The first fields are those of `cluster.h` and `cluster.c`; the
-//! others say what one version does and another does not. One more field breaks a rule on purpose,
-//! so that tests can show that what guards it is able to fail: an invariant, or the comparison with
-//! a real cluster.
+//! No other code tests the version. The first fields are constants of `cluster.h` and `cluster.c`;
+//! the rest are features that only some versions have. One more field breaks a rule on purpose, so
+//! that tests can show that an invariant, or the comparison with a real cluster, is able to fail.
 
 use std::fmt;
 
@@ -13,98 +12,104 @@ use super::version::Version;
 use crate::data::Dialect;
 use crate::server::Additions;
 
-/// The rules of one version.
+/// The constants and behavior switches of one server version.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Profile {
+    /// The version that this profile describes.
     pub version: Version,
+    /// The name, version strings and version-specific INFO fields that the server reports.
     pub speech: Speech,
-    /// What its commands about keys do otherwise.
+    /// The version-specific behavior of data commands.
     pub dialect: &'static Dialect,
-    /// The commands that this version has, and others lack.
+    /// The commands that this version adds or overrides.
     pub additions: Additions,
-    /// A report that a node fails counts for this many node timeouts.
+    /// A failure report is valid for this many node timeouts.
     pub report_validity_factor: u64,
-    /// A failed master with slots is taken back after this many node timeouts.
+    /// The FAIL flag of a reachable master with slots is cleared after this many node timeouts.
     pub fail_undo_factor: u64,
-    /// A voter votes once about one master in this many node timeouts; 0 is no limit.
+    /// A voter votes at most once per failed master within this many node timeouts; 0 is no limit.
     pub vote_pause_factor: u64,
-    /// How long a restarted master waits before it may serve, in ms.
+    /// How long a restarted master waits before it serves clients, in ms.
     pub writable_delay_ms: u64,
-    /// Bounds of the wait of a master that comes back from a minority, in ms.
+    /// The minimum and maximum delay before a master that was in a minority partition serves again,
+    /// in ms.
     pub rejoin_delay_ms: (u64, u64),
     /// The fixed part of the delay before an election, in ms.
     pub election_delay_ms: u64,
-    /// The random part is below this, in ms.
+    /// The exclusive upper bound of the random part of the election delay, in ms.
     pub election_jitter_ms: u64,
-    /// What each rank adds, in ms.
+    /// The election delay added per replica rank, in ms.
     pub rank_delay_ms: u64,
-    /// With a short node timeout, all that is waited for before an election is shorter: the fixed
-    /// part is no longer than the node timeout divided by this.
+    /// If set, election delays shrink with a short node timeout: the fixed part is at most the node
+    /// timeout divided by this, and the other parts scale with it.
     pub election_timeout_part: Option<u64>,
-    /// What each other shard adds whose master has failed too, and whose id is smaller, in ms.
+    /// The election delay added per other shard with a failed master and a smaller ID, in ms.
     pub shard_delay_ms: u64,
-    /// What a replica without any data adds, in ms.
+    /// The election delay added for a replica without any data, in ms.
     pub blank_delay_ms: u64,
-    /// Of two replicas that are equally far, the one with the smaller id comes first; and a rank
-    /// may shrink.
+    /// Whether replicas with equal offsets are ranked by node ID, and a rank can also improve
+    /// during the delay.
     pub ranks_are_strict: bool,
-    /// The first in rank waits no longer once all its fellows know that their master has failed.
+    /// Whether the best-ranked replica skips the delay once all replicas of its master have seen
+    /// the failure.
     pub best_starts_at_once: bool,
-    /// A replica that need not wait asks for votes in the same turn of its loop.
+    /// Whether a replica without delay requests votes in the same event loop iteration.
     pub asks_in_same_turn: bool,
-    /// A master without slots counts when others judge whether a node fails.
+    /// Whether failure reports from masters without slots count.
     pub empty_masters_judge: bool,
-    /// A master that has just started, and does not serve yet, votes.
+    /// Whether a master that has just started, and does not serve yet, may vote.
     pub newcomers_vote: bool,
-    /// A replica whose slots are out of date learns so from whoever refuses it a vote.
+    /// Whether a voter that denies a vote because of outdated slots sends the replica an UPDATE.
     pub refusals_correct: bool,
-    /// A node tells everybody at once that it has another role.
+    /// Whether a node broadcasts a role change immediately.
     pub tells_role_at_once: bool,
-    /// Replicas know of open slots, which outlive a failover.
+    /// Whether migrating and importing slot states are replicated, so that they survive a failover.
     pub replicas_know_open_slots: bool,
-    /// A slot can move as a whole, with CLUSTER MIGRATESLOTS.
+    /// Whether atomic slot migration (CLUSTER MIGRATESLOTS) is supported.
     pub moves_whole_slots: bool,
-    /// Replicas are told of the keys that go with a slot that was lost.
+    /// Whether the deletion of keys in a lost slot is propagated.
     pub lost_keys_are_told: bool,
-    /// A slot cannot migrate to, or be imported from, the node itself.
+    /// Whether CLUSTER SETSLOT rejects migrating to, or importing from, the node itself.
     pub slots_open_to_others_only: bool,
-    /// What stands before the name of a port that CLUSTER MEET cannot read.
+    /// The prefix of the port's name in the invalid-port error of CLUSTER MEET.
     pub port_prefix: &'static str,
-    /// How many databases a node of a cluster says it has, and how many it looks for.
+    /// The value of the `databases` setting that a cluster node reports.
     pub databases_shown: i64,
+    /// The number of databases against which a cluster node validates a database index.
     pub databases: i64,
-    /// Another database than the first is refused as one that there is not, and not because there
-    /// is a cluster.
+    /// Whether a database other than 0 is rejected as out of range rather than as not allowed in
+    /// cluster mode.
     pub databases_are_counted: bool,
-    /// Two keys of different slots are an error before it is asked who serves them.
+    /// Whether the CROSSSLOT check comes before the slot's owner is looked up.
     pub slots_are_compared_first: bool,
-    /// A master that follows another node of its shard, in a message older than what is known of
-    /// either, is not listened to.
+    /// Whether a stale message, in which a master claims to replicate another node of its shard, is
+    /// ignored.
     pub old_roles_are_ignored: bool,
-    /// Who is told to forget a node tells the others, and they forget it as well.
+    /// Whether CLUSTER FORGET spreads to the other nodes through gossip.
     pub forgetting_spreads: bool,
-    /// Each shard has an id, which outlives its masters.
+    /// Whether each shard has an ID that survives failovers.
     pub shards_have_ids: bool,
-    /// CLUSTER SHARDS tells these ids.
+    /// Whether CLUSTER SHARDS reports shard IDs.
     pub shards_show_ids: bool,
-    /// CLUSTER INFO counts the nodes that fail.
+    /// Whether CLUSTER INFO reports the number of failing nodes.
     pub info_counts_failures: bool,
-    /// What a link that is idle keeps for what it sends, in bytes.
+    /// The send buffer size that CLUSTER LINKS reports for an idle link, in bytes.
     pub link_buffer_bytes: i64,
-    /// The usual `repl-backlog-size`.
+    /// The default `repl-backlog-size`, in bytes.
     pub backlog_bytes: u64,
-    /// How long a manual failover may take, in ms.
+    /// The timeout of a manual failover, in ms.
     pub manual_failover_ms: u64,
-    /// A master that is asked to hand over holds writes back for at most this many times as long.
+    /// In a manual failover the master pauses writes for at most this multiple of
+    /// `manual_failover_ms`.
     pub manual_pause_factor: u64,
     /// How long a master must have been without replicas before one migrates to it, in ms.
     pub migration_delay_ms: u64,
-    /// A replica that cannot take over writes nothing of it to its log for node-timeout and this,
-    /// in ms, after its master failed.
+    /// A replica that cannot fail over logs no reason until the node timeout plus this has passed
+    /// since its master failed, in ms.
     pub hindrance_quiet_ms: u64,
-    /// After this long it writes the same reason again, in seconds.
+    /// The interval at which a replica logs the same reason for not failing over again, in seconds.
     pub hindrance_again_s: u64,
-    /// A rule broken on purpose, for tests of what should notice it.
+    /// The rule that is broken on purpose, if any, to test that the violation is detected.
     pub broken: Option<BrokenRule>,
 }
 
@@ -115,6 +120,7 @@ impl fmt::Debug for Profile {
 }
 
 impl Profile {
+    /// The profile of Redis 7.0.
     pub const REDIS_7_0: Profile = Profile {
         version: Version::Redis7,
         speech: Speech::REDIS_7_0,
@@ -162,6 +168,7 @@ impl Profile {
         broken: None,
     };
 
+    /// The profile of Redis 8.0.
     pub const REDIS_8_0: Profile = Profile {
         version: Version::Redis8,
         speech: Speech::REDIS_8_0,
@@ -177,6 +184,7 @@ impl Profile {
         ..Profile::REDIS_7_0
     };
 
+    /// The profile of Valkey 8.1.
     pub const VALKEY_8_1: Profile = Profile {
         version: Version::Valkey8,
         speech: Speech::VALKEY_8_1,
@@ -194,6 +202,7 @@ impl Profile {
         ..Profile::REDIS_8_0
     };
 
+    /// The profile of Valkey 9.
     pub const VALKEY_9: Profile = Profile {
         version: Version::Valkey9,
         speech: Speech::VALKEY_9,
@@ -214,7 +223,7 @@ impl Profile {
         ..Profile::VALKEY_8_1
     };
 
-    /// The rules of a version.
+    /// Returns the profile of `version`.
     pub fn of(version: Version) -> Profile {
         match version {
             Version::Redis7 => Profile::REDIS_7_0,
@@ -224,25 +233,26 @@ impl Profile {
         }
     }
 
-    /// Whether a server that says it has this release follows these rules. Valkey tells one of
-    /// Redis.
+    /// Whether this profile matches a server that reports `release`. Valkey reports a Redis release
+    /// as `redis_version`, which matches too.
     pub fn says(&self, release: &str) -> bool {
         self.version.includes(release) || release == self.speech.redis_version
     }
 
-    /// A part of what is waited for before an election, which has this length if the node timeout
-    /// is long.
+    /// Scales `ms`, a component of the election delay, down for a short node timeout, if this
+    /// version does so.
     pub fn before_election_ms(&self, ms: u64, node_timeout_ms: u64) -> u64 {
         let Some(part) = self.election_timeout_part else { return ms };
         let fixed_ms = (node_timeout_ms / part).min(self.election_delay_ms);
         ms * fixed_ms / self.election_delay_ms
     }
 
-    /// The same rules but one.
+    /// Returns this profile with `broken` as its broken rule.
     pub fn breaking(self, broken: Option<BrokenRule>) -> Profile {
         Profile { broken, ..self }
     }
 
+    /// Whether `rule` is broken on purpose.
     pub(crate) fn breaks(&self, rule: BrokenRule) -> bool {
         self.broken == Some(rule)
     }

@@ -1,7 +1,7 @@
-//! The table of settings (Redis 7.0, `config.c: static_configs`): names, bounds, usual values.
+//! The table of settings (Redis 7.0, `config.c: static_configs`): names, bounds and defaults.
 //!
-//! A setting that something reads has a field of [`Config`]; one that is only kept says
-//! `Place::Shown`. Where the usual value differs from that of Redis, FIDELITY says so.
+//! A setting that has an effect has a field in [`Config`]; one that is only stored uses
+//! `Place::Shown`. FIDELITY lists the defaults that differ from those of Redis.
 
 use super::value::{Kind, Place, Row, parse_size};
 use super::{Config, Endpoint, Switch};
@@ -14,19 +14,19 @@ use crate::server::persistence::{Fsync, check_save_points};
 const INT_MAX: i64 = i32::MAX as i64;
 const LONG_MAX: i64 = i64::MAX;
 
-/// Beyond this many seconds no run goes; more makes no difference.
+/// The cap on durations, in seconds. No run lasts longer, so greater values behave the same.
 const LONG_S: u64 = 1_000_000_000;
 const LONG_MS: u64 = LONG_S * 1_000;
-/// Beyond this, a number of nodes or a factor makes no difference.
+/// The cap on node counts and factors; greater values behave the same.
 const MANY: u64 = 1_000_000;
 const SIZE_MOST: u64 = 1 << 40;
 
-/// The least and the most that a number may be, and the most that makes a difference.
+/// The minimum and maximum of a numeric setting, and the cap to which its stored value is clamped.
 type Bounds = (i64, i64, u64);
 
-/// A number of nodes, or a factor.
+/// The bounds of a node count or a factor.
 const COUNT: Bounds = (0, INT_MAX, MANY);
-/// How many elements a value has.
+/// The bounds of an element count.
 const ENTRIES: Bounds = (0, LONG_MAX, u64::MAX);
 const PORT: Bounds = (0, 65_535, 65_535);
 const SECONDS: Bounds = (0, INT_MAX, LONG_S);
@@ -89,7 +89,7 @@ fn hostname(text: &str) -> Result<String, &'static str> {
     Ok(text.to_owned())
 }
 
-/// Addresses to listen at; a node here listens at its own, whatever it is told.
+/// Validates `bind`. A simulated node listens on its own address regardless.
 fn addresses(text: &str) -> Result<String, &'static str> {
     const MOST: usize = 16;
     let words: Vec<&str> = text.split_ascii_whitespace().collect();
@@ -106,7 +106,7 @@ fn addresses(text: &str) -> Result<String, &'static str> {
     }
 }
 
-/// A number of bytes, or a part of the memory.
+/// Validates a size in bytes or a percentage.
 fn size_or_percent(text: &str) -> Result<String, &'static str> {
     const NEITHER: &str = "argument must be a memory or percent value";
     let Some(number) = text.strip_suffix('%') else {
@@ -121,8 +121,8 @@ fn size_or_percent(text: &str) -> Result<String, &'static str> {
 
 const OUTPUT_LIMITS: &str = "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60";
 
-/// Classes of clients, each with a hard limit, a soft one, and for how many seconds it may be
-/// passed; a class that is not named has its usual limits.
+/// Validates `client-output-buffer-limit`: groups of class, hard limit, soft limit and soft
+/// seconds. Classes that are not named get their defaults.
 fn output_limits(text: &str) -> Result<String, &'static str> {
     const WRONG_NUMBER: &str = "Error in hard, soft or soft_seconds setting in buffer limit \
                                 configuration.";
@@ -147,14 +147,14 @@ fn output_limits(text: &str) -> Result<String, &'static str> {
     Ok(limits.join(" "))
 }
 
-/// Classes of events, as letters.
+/// Validates and normalizes the flag letters of `notify-keyspace-events`.
 fn key_events(text: &str) -> Result<String, &'static str> {
     let classes = Classes::parse(text);
     let classes = classes.ok_or("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.")?;
     Ok(classes.to_string())
 }
 
-/// The words for each [`Endpoint`] and each [`Fsync`], in their order.
+/// The names of the [`Endpoint`] variants in declaration order; `FSYNCS` has those of [`Fsync`].
 const ENDPOINTS: &[&str] = &["ip", "hostname", "unknown-endpoint"];
 const FSYNCS: &[&str] = &["everysec", "always", "no"];
 
@@ -167,7 +167,7 @@ fn set_fsync(config: &mut Config, place: usize) {
 }
 
 pub(super) static ROWS: &[Row] = &[
-    // The cluster.
+    // Cluster.
     own("cluster-enabled", |server| server.config.cluster_enabled.name().to_owned()),
     fixed("cluster-config-file", "nodes.conf"),
     fixed("cluster-port", "0"),
@@ -270,7 +270,7 @@ pub(super) static ROWS: &[Row] = &[
     shown("lazyfree-lazy-user-flush", Kind::Switch, "no"),
     shown("active-expire-effort", Kind::Number(1, 10), "1"),
     shown("activedefrag", Kind::Switch, "no"),
-    // Values.
+    // Data types.
     alias(
         "hash-max-ziplist-entries",
         number("hash-max-listpack-entries", ENTRIES, |config| &mut config.sizes.hash_entries),
@@ -354,7 +354,7 @@ pub(super) static ROWS: &[Row] = &[
     shown("loglevel", Kind::Choice(&["debug", "verbose", "notice", "warning"]), "verbose"),
     Row { place: Place::Protected("/var/lib/redis"), ..fixed("dir", "") },
     Row { place: Place::Protected("dump.rdb"), ..fixed("dbfilename", "") },
-    // For the tests of Redis.
+    // Used by the Redis test suite.
     hidden("key-load-delay", Kind::Number(i32::MIN as i64, INT_MAX), "0"),
     hidden("rdb-key-save-delay", Kind::Number(i32::MIN as i64, INT_MAX), "0"),
     hidden("loading-process-events-interval-bytes", Kind::Number(1_024, INT_MAX), "2097152"),
@@ -362,7 +362,7 @@ pub(super) static ROWS: &[Row] = &[
     hidden("watchdog-period", Kind::Number(0, INT_MAX), "0"),
 ];
 
-/// Settings without a field that are nevertheless read, by their name.
+/// Settings that have no field but still have an effect, because they are read by name.
 pub(super) const READ_BY_NAME: &[&str] = &[
     "acl-pubsub-default",
     "acllog-max-len",
@@ -373,7 +373,7 @@ pub(super) const READ_BY_NAME: &[&str] = &[
     "slowlog-max-len",
 ];
 
-/// The channels of new users.
+/// The values of `acl-pubsub-default`.
 const CHANNELS: &[&str] = &["allchannels", "resetchannels"];
 
 #[cfg(test)]

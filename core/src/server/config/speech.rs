@@ -1,23 +1,23 @@
-//! What a server says of itself: its name, its version, and the lines of INFO that others lack.
+//! The identity that a server reports: its name, version and version-specific INFO fields.
 
-/// The words of one version.
+/// The identity strings and optional INFO fields of one server version.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Speech {
     /// `redis` or `valkey`.
     pub name: &'static str,
     pub release: &'static str,
-    /// What programs are told which ask for the version of Redis.
+    /// The `redis_version` field of INFO; for Valkey, the Redis release that it is compatible with.
     pub redis_version: &'static str,
     pub build_id: &'static str,
-    /// The modules that it brings along, each with its path.
+    /// The built-in modules, as `(name, path)`.
     pub modules: &'static [(&'static str, &'static str)],
-    /// INFO tells the name too, and calls the mode that of a server.
+    /// Whether INFO has `server_name`, and `server_mode` instead of `redis_mode`.
     pub tells_name: bool,
-    /// INFO tells where it listens.
+    /// Whether INFO lists the listeners (`listener0`).
     pub tells_listeners: bool,
-    /// Lines of INFO about what a replica keeps while it copies everything.
+    /// The INFO fields for the buffer that a replica fills during a full sync.
     pub sync_buffers: &'static [&'static str],
-    /// INFO tells which replicas wait, and of which type each one is.
+    /// Whether INFO has `replicas_waiting_psync` and a `type` for each replica.
     pub tells_waiting_replicas: bool,
 }
 

@@ -1,10 +1,9 @@
-//! What a setting may be, how it is read from a text and shown as one, and what is said if it is
-//! not.
+//! Setting types: validation, parsing, formatting and error messages.
 //!
 //! The rule (Redis 7.0, `config.c: boolConfigSet, numericConfigSet, enumConfigSet,
-//! sdsConfigSet`; `util.c: memtoull`): switches and choices are read in any case; a number has
-//! digits only; a size may have a unit, where `k` is 1000 and `kb` is 1024. How we differ: bytes
-//! that are not UTF-8 become replacement characters.
+//! sdsConfigSet`; `util.c: memtoull`): booleans and enums are case-insensitive; a number has only
+//! digits; a size may have a unit, where `k` is 1000 and `kb` is 1024. How we differ: bytes that
+//! are not UTF-8 become replacement characters.
 
 use std::fmt::Display;
 
@@ -16,22 +15,25 @@ use crate::server::Server;
 /// A yes-or-no setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Switch {
+    /// Enabled.
     Yes,
+    /// Disabled.
     No,
 }
 
 impl Switch {
+    /// Whether the setting is `yes`.
     pub const fn is_on(self) -> bool {
         matches!(self, Switch::Yes)
     }
 
-    /// As it is written.
+    /// Returns `yes` or `no`, as written in redis.conf.
     pub const fn name(self) -> &'static str {
         if self.is_on() { "yes" } else { "no" }
     }
 }
 
-/// One setting.
+/// The definition of one setting in the settings table.
 pub(super) struct Row {
     pub name: &'static str,
     pub alias: Option<&'static str>,
@@ -39,45 +41,45 @@ pub(super) struct Row {
     pub place: Place,
 }
 
-/// What a setting may be.
+/// The type and valid values of a setting.
 pub(super) enum Kind {
-    /// A whole number within bounds.
+    /// An integer within inclusive bounds.
     Number(i64, i64),
-    /// A size in bytes within bounds; above this, nothing changes any more.
+    /// A size in bytes, with an optional unit, within inclusive bounds.
     Size(u64, u64),
     Switch,
-    /// One of these words.
+    /// One of these names.
     Choice(&'static [&'static str]),
-    /// Any text that this accepts, as it is then shown; or why not.
+    /// A string checked by this function, which returns the normalized value or an error message.
     Text(fn(&str) -> Result<String, &'static str>),
 }
 
-/// Where the value of a setting lies.
+/// Where the value of a setting is stored.
 pub(super) enum Place {
-    /// In a field; greater numbers than the given one act like it.
+    /// In an unsigned field, clamped to the given cap.
     Number(fn(&mut Config) -> &mut u64, u64),
-    /// The same, of one that may be negative.
+    /// In a signed field.
     Signed(fn(&mut Config) -> &mut i64),
     Switch(fn(&mut Config) -> &mut Switch),
-    /// In a field that holds one of these words by its place.
+    /// In an enum field: the variant names, and a getter and a setter by index.
     Choice(&'static [&'static str], fn(&Config) -> usize, fn(&mut Config, usize)),
     Text(fn(&mut Config) -> &mut String),
-    /// Nowhere but in what is shown; this is shown if it was not set.
+    /// Only in `Config::shown`; the string is the default.
     Shown(&'static str),
-    /// The same, and no pattern finds it (hidden).
+    /// Like `Shown`, but CONFIG GET patterns do not match it (hidden config).
     Hidden(&'static str),
-    /// It is what it is (immutable); this is shown.
+    /// An immutable setting with this constant value.
     Fixed(&'static str),
-    /// It is not to be changed by clients (protected); this is shown.
+    /// A protected setting with this constant value; clients cannot change it.
     Protected(&'static str),
-    /// It belongs to the node (immutable).
+    /// An immutable setting whose value is computed from the server.
     Own(fn(&Server) -> String),
-    /// The port, which stays as it is: a node cannot listen on another one.
+    /// The port, which cannot change: a node cannot listen on another one.
     Port,
 }
 
 impl Kind {
-    /// A value as it is shown, if it may be one; or why not.
+    /// Validates a value. Returns its normalized text or the error message.
     pub(super) fn check(&self, text: &str) -> Result<String, String> {
         match self {
             Kind::Number(least, most) => {
@@ -112,7 +114,8 @@ fn within<T: PartialOrd + Display>(value: T, least: T, most: T) -> Result<String
     Err(format!("argument must be between {least} and {most} inclusive"))
 }
 
-/// A size with its unit. Digits beyond 64 bits count as the greatest number, and no digits as zero.
+/// Parses a size with an optional unit (`memtoull`). Digits that overflow 64 bits saturate, and no
+/// digits mean zero. `None` for an unknown unit.
 pub(in crate::server) fn parse_size(text: &str) -> Option<u64> {
     let unit_at = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
     let (digits, unit) = text.split_at(unit_at);
@@ -131,7 +134,7 @@ pub(in crate::server) fn parse_size(text: &str) -> Option<u64> {
 }
 
 impl Row {
-    /// Why it is not to be changed at all, if so.
+    /// Returns the CONFIG SET error for an immutable or protected setting; `None` if it is mutable.
     pub(super) fn fixed(&self) -> Option<&'static str> {
         match self.place {
             Place::Fixed(_) | Place::Own(_) | Place::Port => Some("can't set immutable config"),
@@ -140,7 +143,7 @@ impl Row {
         }
     }
 
-    /// The setting as a text; empty if only the node can tell.
+    /// Returns the value as text; empty for settings that are computed from the server.
     pub(super) fn read(&self, config: &Config) -> String {
         if let Some(shown) = config.shown.get(&self.name) {
             return shown.clone();
@@ -168,7 +171,8 @@ impl Row {
         }
     }
 
-    /// Sets a setting that is not fixed; or why it may not have this value.
+    /// Validates and stores a value, or returns the error message. Panics if the setting is
+    /// immutable.
     pub(super) fn write(&self, config: &mut Config, text: &str) -> Result<(), String> {
         let shown = self.kind.check(text)?;
         config.shown.remove(&self.name);
@@ -199,7 +203,7 @@ impl Row {
         Ok(())
     }
 
-    /// What would be right, for a person.
+    /// Describes the valid values, for user-facing error messages.
     pub(super) fn expects(&self) -> String {
         match self.kind {
             Kind::Number(least, most) => format!("a whole number, {least} to {most}"),
@@ -214,7 +218,7 @@ impl Row {
     }
 }
 
-/// A setting under one of its names; the two names of a setting are told apart as Redis does.
+/// A setting under its name or its alias. As in Redis, the two count as separate entries.
 #[derive(Clone, Copy)]
 pub(super) struct Entry {
     pub row: &'static Row,
@@ -222,7 +226,7 @@ pub(super) struct Entry {
 }
 
 impl Entry {
-    /// Every setting under each of its names.
+    /// Iterates over all settings, once per name and alias.
     pub(super) fn all() -> impl Iterator<Item = Entry> {
         ROWS.iter().flat_map(|row| {
             let names = std::iter::once(row.name).chain(row.alias);

@@ -1,29 +1,34 @@
-//! The servers that can be simulated. What one does differently is in its `Profile`.
+//! The server versions that can be simulated. Their differences are in `Profile`.
 
 use std::fmt;
 use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-/// A server, as far as its rules are known.
+/// A Redis or Valkey version that can be simulated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Version {
+    /// Redis 7.0, the default.
     #[default]
     #[serde(rename = "7.0")]
     Redis7,
+    /// Redis 8.0.
     #[serde(rename = "8.0")]
     Redis8,
+    /// Valkey 8.1.
     #[serde(rename = "valkey-8.1")]
     Valkey8,
+    /// Valkey 9.
     #[serde(rename = "valkey-9")]
     Valkey9,
 }
 
 impl Version {
+    /// All versions: Redis, then Valkey, oldest first.
     pub const ALL: [Version; 4] =
         [Version::Redis7, Version::Redis8, Version::Valkey8, Version::Valkey9];
 
-    /// The program and its version, as in a text.
+    /// Returns the display name, such as `Redis 7.0`.
     pub const fn title(self) -> &'static str {
         match self {
             Version::Redis7 => "Redis 7.0",
@@ -33,7 +38,7 @@ impl Version {
         }
     }
 
-    /// The same as a word.
+    /// Returns the identifier, such as `redis-7.0`.
     pub const fn name(self) -> &'static str {
         match self {
             Version::Redis7 => "redis-7.0",
@@ -43,7 +48,7 @@ impl Version {
         }
     }
 
-    /// The line with which a lesson chooses it.
+    /// Returns the front matter line that selects this version in a lesson.
     pub fn front_matter(self) -> String {
         let (program, number) = self.parts();
         format!("{program}: \"{number}\"")
@@ -53,14 +58,14 @@ impl Version {
         self.name().split_once('-').expect("a name has a program and a number")
     }
 
-    /// Whether a release with this number, such as `7.0.15`, is one of this version. No number is
-    /// one of Redis and of Valkey.
+    /// Whether a release number such as `7.0.15` belongs to this version. No number belongs to both
+    /// a Redis and a Valkey version.
     pub fn includes(self, release: &str) -> bool {
         let (_, number) = self.parts();
         release.strip_prefix(number).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
     }
 
-    /// The version of a program with this number, as people write both.
+    /// Looks up a version by product name (`redis`, `valkey`) and number (`7`, `7.0`, `7.0.15`).
     pub fn of(program: &str, number: &str) -> Option<Version> {
         let whole = format!("{number}.0");
         let is_it = |one: &Version| {
@@ -77,7 +82,7 @@ impl fmt::Display for Version {
     }
 }
 
-/// The servers that there are.
+/// The error for an unknown version name. Its message lists the valid names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("write redis-7.0, redis-8.0, valkey-8.1 or valkey-9")]
 pub struct UnknownVersion;

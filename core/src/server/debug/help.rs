@@ -1,4 +1,5 @@
-//! DEBUG HELP, which crosses the wire as Redis 7.0 says it; most of what it names is left out here.
+//! The text of DEBUG HELP, verbatim from Redis 7.0. Most of the subcommands it lists are not
+//! simulated.
 
 pub(in crate::server) const DEBUG: &str = "\
 DEBUG <subcommand> [<arg> [value] [opt] ...]. Subcommands are:

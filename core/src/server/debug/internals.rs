@@ -1,13 +1,13 @@
-//! DEBUG about what lies behind the keys and the replies, as the tests of Redis ask it.
+//! DEBUG subcommands for server internals, as used by the Redis test suite.
 //!
-//! The rule (Redis 7.0, `debug.c: debugCommand`): LISTPACK and QUICKLIST print a value where the
-//! process writes, and only say so. CHANGE-REPL-ID begins a new history, so that a replica that
-//! comes back copies everything. REPLICATE tells replicas a command that nobody has run. SEGFAULT,
-//! PANIC, ASSERT and OOM end the process as a fault would: without a snapshot, and without a word.
+//! The rule (Redis 7.0, `debug.c: debugCommand`): LISTPACK and QUICKLIST print a value to stdout
+//! and reply only with a confirmation. CHANGE-REPL-ID starts a new replication history, so a
+//! reconnecting replica needs a full resync. REPLICATE propagates a command without executing it.
+//! SEGFAULT, PANIC, ASSERT and OOM crash the process, without a snapshot or a reply.
 //!
-//! How we differ: nothing is printed anywhere. Switches of parts that are not simulated are taken
-//! and change nothing; PAUSE-CRON is one of them. The process does not begin again by itself, so
-//! there is no RESTART; and there is nothing to tell of hash tables.
+//! How we differ: nothing is printed. Switches for features that are not simulated, such as
+//! PAUSE-CRON, are accepted and ignored. The process cannot restart itself, so there is no RESTART,
+//! and there are no hash table statistics.
 
 use bytes::Bytes;
 
@@ -15,7 +15,7 @@ use crate::data::{self, Reply, Value};
 use crate::server::Server;
 use crate::words::NodeId;
 
-/// Switches with one argument that change nothing here.
+/// Subcommands with one argument that are accepted and ignored.
 const SWITCHES: [&[u8]; 5] = [
     b"aof-flush-sleep",
     b"leak",
@@ -24,13 +24,13 @@ const SWITCHES: [&[u8]; 5] = [
     b"set-skip-checksum-validation",
 ];
 
-/// Whether a subcommand is a fault, after which nobody answers.
+/// Whether a DEBUG subcommand crashes the process without a reply.
 pub(in crate::server) fn is_fault(name: &[u8]) -> bool {
     const FAULTS: [&str; 4] = ["segfault", "panic", "assert", "oom"];
     FAULTS.iter().any(|fault| name.eq_ignore_ascii_case(fault.as_bytes()))
 }
 
-/// The answer, if this is such a subcommand.
+/// Executes a DEBUG subcommand for internals; `None` if `args` names none.
 pub(in crate::server) fn debug_internals(server: &mut Server, args: &[Bytes]) -> Option<Reply> {
     let name = args[1].to_ascii_lowercase();
     Some(match (name.as_slice(), &args[2..]) {

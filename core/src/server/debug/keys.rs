@@ -1,14 +1,14 @@
-//! DEBUG about keys: what test suites do before and between their tests.
+//! DEBUG subcommands for the keyspace, which test suites use for setup.
 //!
 //! The rule (Redis 7.0, `debug.c: debugCommand`): SET-ACTIVE-EXPIRE 0 leaves expired keys in memory
-//! until somebody asks for them. RELOAD makes a snapshot and loads it; with NOSAVE it loads the
-//! last one, and with NOFLUSH what was there stays. If the snapshot has some of it as well, that is
-//! an error for functions, and the end of the process for keys, unless MERGE is said. LOADAOF loads
-//! the append-only file. Clients that watch keys notice it, replicas do not.
-//! POPULATE makes keys, whoever owns their slots, and tells no replica.
+//! until they are accessed. RELOAD saves a snapshot and loads it; NOSAVE loads the previous
+//! snapshot, and NOFLUSH keeps the existing data. Unless MERGE is given, a conflict with existing
+//! data is an error for functions and crashes the process for keys. LOADAOF loads the append-only
+//! file. A reload affects WATCH but is not propagated. POPULATE creates keys regardless of slot
+//! ownership and does not propagate them.
 //!
-//! How we differ: loading takes no time. There are at most a million keys to one POPULATE.
-//! QUICKLIST-PACKED-THRESHOLD is read, and lists stay as they are.
+//! How we differ: loading takes no time. One POPULATE creates at most a million keys.
+//! QUICKLIST-PACKED-THRESHOLD is validated but does not affect lists.
 
 use bytes::{Bytes, BytesMut};
 
@@ -22,14 +22,14 @@ use crate::server::script::functions::{self, Taken};
 
 const POPULATED_MAX: u64 = 1_000_000;
 
-/// Whether expired keys are deleted unasked.
+/// Whether the active expiry cycle runs (DEBUG SET-ACTIVE-EXPIRE).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::server) enum ActiveExpire {
     On,
     Off,
 }
 
-/// The answer to a subcommand about keys; `None` if this is none.
+/// Executes a DEBUG subcommand for the keyspace; `None` if `args` names none.
 pub(in crate::server) fn debug_keys(server: &mut Server, args: &[Bytes]) -> Option<Reply> {
     let name = args[1].to_ascii_lowercase();
     Some(match (name.as_slice(), &args[2..]) {
@@ -60,7 +60,7 @@ pub(in crate::server) fn debug_keys(server: &mut Server, args: &[Bytes]) -> Opti
     })
 }
 
-/// Elements from this size on would be nodes by themselves.
+/// Validates the size from which list elements would get a plain quicklist node. It has no effect.
 fn set_packed_threshold(size: &[u8]) -> Reply {
     const BYTES_MAX: u64 = (1 << 32) - (1 << 20);
     match std::str::from_utf8(size).ok().and_then(parse_size) {
@@ -69,7 +69,7 @@ fn set_packed_threshold(size: &[u8]) -> Reply {
     }
 }
 
-/// What becomes of the keys that were there before.
+/// Whether loaded keys replace the keyspace or are merged into it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Loaded {
     All,
@@ -125,7 +125,8 @@ fn load_keys(server: &mut Server, found: Keyspace, loaded: Loaded) {
     server.touch_all_keys(&before);
 }
 
-/// Keys `key:0`, `key:1` and so on, with their numbers as values.
+/// DEBUG POPULATE: creates `key:0`, `key:1`, ... with the values `value:0`, `value:1`, ...,
+/// skipping existing keys.
 fn populate(server: &mut Server, args: &[Bytes]) -> Reply {
     let number = |arg: &Bytes| data::parse_integer(arg).and_then(|n| u64::try_from(n).ok());
     let (count, bytes) = (number(&args[0]), args.get(2).map_or(Some(0), number));

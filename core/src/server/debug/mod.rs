@@ -1,15 +1,15 @@
-//! DEBUG: what a person does to a node to see what comes of it.
+//! The DEBUG command: fault injection and inspection of a node.
 //!
-//! The rule (Redis 7.0, `debug.c: debugCommand`, `cluster.c: clusterProcessPacket`): SLEEP stops
-//! the process for some seconds, as a call that takes too long would; a text that is no number is
-//! zero. CLUSTERLINK KILL ends the links with a peer, one way or both; the node opens its own again
-//! at the next tick. DROP-CLUSTER-PACKET-FILTER makes the node deaf to one type of bus message,
-//! given by its number; it is counted as received all the same. ERROR answers with any error.
-//! `keys` has what is about keys, `reply` the kinds of replies, `internals` what lies behind both.
+//! The rule (Redis 7.0, `debug.c: debugCommand`, `cluster.c: clusterProcessPacket`): SLEEP blocks
+//! the process for some seconds, like a slow command; a non-numeric argument counts as zero.
+//! CLUSTERLINK KILL closes the inbound or outbound link with a peer, or both; the node reopens its
+//! own in the next cron run. DROP-CLUSTER-PACKET-FILTER drops one type of bus message, given by its
+//! number; the message still counts as received. ERROR replies with an arbitrary error. Submodules
+//! handle the subcommands for keys, reply types and internals.
 //!
-//! How we differ: nodes run as with `enable-debug-command yes`, and there are no other subcommands.
-//! LOG is answered, and its text is not kept. Where the real server ends with a failed assertion (a
-//! link that is not there, CLUSTERLINK without more words), this one answers.
+//! How we differ: nodes behave as with `enable-debug-command yes`, and there are no other
+//! subcommands. LOG replies OK but discards its text. Where Redis fails an assertion (a missing
+//! link, CLUSTERLINK without arguments), this server replies.
 
 pub(in crate::server) mod help;
 mod internals;
@@ -37,8 +37,8 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[ServerRow {
         name: "debug",
         arity: -2,
         flags: ADMIN.with(Flags::PROTECTED),
-        // redis-cli asks for COMMAND DOCS when it starts. So this text is in recorded runs, and a
-        // longer one would change how they replay; DEBUG HELP names all subcommands.
+        // redis-cli sends COMMAND DOCS at startup, so this text is part of recorded runs, and a
+        // longer one would change their replay. DEBUG HELP lists all subcommands.
         usage: "SLEEP seconds | CLUSTERLINK KILL to|from|all node-id | \
                 DROP-CLUSTER-PACKET-FILTER type",
         summary: "Disturb this node.",
@@ -82,7 +82,7 @@ fn sleep(server: &mut Server, seconds: &[u8]) -> Reply {
     Reply::ok()
 }
 
-/// The number that a text begins with, as C's `strtod` reads it; 0 if there is none.
+/// Parses the numeric prefix of `text` like C's `strtod`; 0 if there is none.
 pub(in crate::server) fn leading_number(text: &[u8]) -> f64 {
     let text = std::str::from_utf8(text).unwrap_or_default().trim_start();
     let is_part = |c: char| c.is_ascii_digit() || matches!(c, '.' | '-' | '+' | 'e' | 'E');

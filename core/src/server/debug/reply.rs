@@ -1,6 +1,6 @@
-//! DEBUG PROTOCOL: a reply of each kind, by which a client's author tests the reader.
+//! DEBUG PROTOCOL: a sample of each reply type, for testing client parsers.
 //!
-//! The rule (Redis 7.0, `debug.c: debugCommand`): in RESP2, `attrib` answers without the attribute.
+//! The rule (Redis 7.0, `debug.c: debugCommand`): in RESP2, `attrib` replies without the attribute.
 
 use bytes::Bytes;
 
@@ -51,7 +51,7 @@ fn push(server: &mut Server, conn: ConnId) -> Reply {
 mod tests {
     use crate::server::test_client::Server;
 
-    /// What a real server answered, in RESP2 and in RESP3.
+    /// The expected replies were recorded from a real server, in RESP2 and RESP3.
     #[test]
     fn each_kind_of_reply_is_that_of_the_real_server() {
         let refused = "-ERR RESP2 is not supported by this command\r\n";

@@ -1,4 +1,4 @@
-//! Read-only figures of a server, for views. Reading them changes no statistic.
+//! Read-only server metrics for views. Reading them changes no statistics.
 
 use bytes::Bytes;
 
@@ -8,12 +8,16 @@ use crate::server::process::stats::Stat;
 use crate::server::replication::backlog;
 use crate::server::{Held, Server, pubsub};
 
-/// What INFO, PUBSUB and ACL USERS would report.
+/// A snapshot of server metrics, as INFO, PUBSUB and ACL USERS would report them.
 #[derive(Clone, Debug)]
 pub struct Gauges {
+    /// `used_memory`, in bytes.
     pub used_memory: u64,
+    /// `evicted_keys`: the number of keys evicted because of `maxmemory`.
     pub evicted_keys: u64,
+    /// Whether a client pause is holding back writes.
     pub are_writes_paused: bool,
+    /// Whether the user `default` requires a password.
     pub has_password: bool,
     /// ACL users other than `default`.
     pub users: Vec<Bytes>,
@@ -23,11 +27,11 @@ pub struct Gauges {
     pub snapshot: Keyspace,
     /// The contents of the AOF; `None` if `appendonly` is off.
     pub appended: Option<Keyspace>,
-    /// The bytes in the replication backlog.
+    /// The size of the replication backlog's contents, in bytes.
     pub backlog_bytes: u64,
 }
 
-/// A longer part of the backlog is not decoded to count its writes.
+/// The largest part of the backlog, in bytes, that is decoded to count its writes.
 const COUNTED_BYTES_MAX: u64 = 64 << 10;
 
 impl Gauges {

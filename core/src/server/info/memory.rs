@@ -1,6 +1,6 @@
-//! INFO memory: how much there is of what.
+//! The `memory` section of INFO.
 //!
-//! The rule (Redis 7.0, `server.c: genRedisInfoString`). The figures are those of `memory`.
+//! The rule (Redis 7.0, `server.c: genRedisInfoString`). The numbers come from `Figures`.
 
 use super::Lines;
 use crate::server::memory::Figures;
@@ -52,7 +52,7 @@ fn used_lines(lines: &mut Lines, figures: &Figures) {
     lines.line("used_memory_dataset_perc", format!("{:.2}%", figures.dataset_percent()));
 }
 
-/// How many scripts and functions there are.
+/// Writes the fields for scripts and functions.
 fn script_lines(server: &Server, lines: &mut Lines) {
     let (scripts, bytes) = server.scripts.size();
     let libraries = server.keyspace.libraries();
@@ -71,13 +71,13 @@ fn script_lines(server: &Server, lines: &mut Lines) {
     lines.line("used_memory_scripts_human", "200B");
 }
 
-/// A number, and the same as a person reads it.
+/// Writes a byte count and its `_human` form.
 fn both(lines: &mut Lines, name: &str, bytes: u64) {
     lines.line(name, bytes);
     lines.line(&format!("{name}_human"), human(bytes));
 }
 
-/// `server.c: bytesToHuman`.
+/// Formats a byte count with a binary unit (`server.c: bytesToHuman`).
 fn human(bytes: u64) -> String {
     const UNITS: [(u64, &str); 4] =
         [(1 << 40, "T"), (1 << 30, "G"), (1 << 20, "M"), (1 << 10, "K")];

@@ -1,10 +1,10 @@
-//! INFO: what a server says of itself, section by section.
+//! The INFO command and its sections.
 //!
-//! The rule (Redis 7.0, `server.c: infoCommand, genInfoSectionDict, genRedisInfoString`): sections
-//! are named in any number and case; `default`, `all` and `everything` stand for several, and so
-//! does nothing. What is named is given once, in the order of the server; what is not known gives
-//! nothing. How we differ: processor time and the allocator are not modelled, so these numbers are
-//! constants or derived from the keys; see each file.
+//! The rule (Redis 7.0, `server.c: infoCommand, genInfoSectionDict, genRedisInfoString`): any
+//! number of sections can be named, ignoring case. `default`, `all` and `everything` select
+//! several, and no argument means `default`. Each section appears once, in a fixed order; unknown
+//! names are ignored. How we differ: CPU time and the allocator are not modeled, so those numbers
+//! are constants or derived from the keys.
 
 mod gauges;
 mod memory;
@@ -19,7 +19,7 @@ pub use gauges::Gauges;
 use crate::data::Reply;
 use crate::server::{Mode, Server};
 
-/// The lines of a section as they are written.
+/// A builder for the text of INFO.
 pub(super) struct Lines(String);
 
 impl Lines {
@@ -27,7 +27,7 @@ impl Lines {
         self.text(&format!("{name}:{value}\r\n"));
     }
 
-    /// Lines of what is always zero here; spaces part their names.
+    /// Writes a field with the value 0 for each of the space-separated `names`.
     fn zeros(&mut self, names: &str) {
         names.split(' ').for_each(|name| self.line(name, 0));
     }
@@ -38,13 +38,13 @@ impl Lines {
 }
 
 struct Section {
-    /// Its name, but for the case.
+    /// The section heading, matched case-insensitively.
     title: &'static str,
     asked: Asked,
     write: fn(&Server, &dyn Mode, &mut Lines),
 }
 
-/// By which general word a section is meant.
+/// Whether a section is part of `default`, or only of `all` and `everything`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Asked {
     ByDefault,
@@ -75,13 +75,13 @@ impl Section {
     }
 }
 
-/// The sections that are named; `words` are the arguments after INFO.
+/// Returns the reply of INFO; `words` are its arguments.
 pub(in crate::server) fn server_info(server: &Server, mode: &dyn Mode, words: &[Bytes]) -> Reply {
     let default = [Bytes::from_static(b"default")];
     Reply::verbatim(info_text(server, mode, if words.is_empty() { &default } else { words }))
 }
 
-/// The text of the sections that these words mean.
+/// Returns the text of the INFO sections selected by `words`.
 pub fn info_text(server: &Server, mode: &dyn Mode, words: &[Bytes]) -> String {
     let mut lines = Lines(String::new());
     for section in SECTIONS.iter().filter(|section| words.iter().any(|w| section.is_meant_by(w))) {

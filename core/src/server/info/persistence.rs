@@ -1,4 +1,4 @@
-//! INFO persistence: what would survive.
+//! The `persistence` section of INFO.
 //!
 //! The rule (Redis 7.0, `server.c: genRedisInfoString`). How we differ: saving takes no time and
 //! does not fail, so nothing is ever in progress.

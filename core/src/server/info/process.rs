@@ -1,8 +1,7 @@
-//! INFO server, clients and cpu: the process.
+//! The `server`, `clients`, `cpu` and `cluster` sections of INFO.
 //!
-//! The rule (Redis 7.0, `server.c: genRedisInfoString`). How we differ: the build is that of the
-//! reference, the process id is made up, and processor time is always zero, because nothing takes
-//! any here.
+//! The rule (Redis 7.0, `server.c: genRedisInfoString`). How we differ: the build details are those
+//! of the reference server, the process ID is synthetic, and CPU time is always zero.
 
 use super::Lines;
 use crate::server::client::{Client, Serving};

@@ -1,7 +1,7 @@
-//! INFO replication: the node's part in it.
+//! The `replication` section of INFO.
 //!
-//! The rule (Redis 7.0, `server.c: genRedisInfoString`): a replica tells of its master first; then
-//! everybody of their replicas, of the histories and of the backlog.
+//! The rule (Redis 7.0, `server.c: genRedisInfoString`): a replica first reports its master link;
+//! then every server reports its replicas, replication IDs and backlog.
 
 use super::Lines;
 use crate::server::address::ip_text;
@@ -69,7 +69,8 @@ fn master_lines(server: &Server, source: &Source, lines: &mut Lines) {
     lines.line("replica_announced", 1);
 }
 
-/// A snapshot arrives whole, so nothing is known of how far it is.
+/// Writes the transfer progress fields. They are all zero, because a snapshot arrives in one
+/// message.
 fn sync_lines(lines: &mut Lines) {
     lines.line("master_sync_total_bytes", 0);
     lines.line("master_sync_read_bytes", 0);

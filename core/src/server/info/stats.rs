@@ -1,10 +1,9 @@
-//! INFO stats, commandstats, errorstats, latencystats and keyspace: what was counted.
+//! The `stats`, `commandstats`, `errorstats`, `latencystats` and `keyspace` sections of INFO.
 //!
 //! The rule (Redis 7.0, `server.c: genRedisInfoString, genRedisInfoStringCommandStats,
-//! genRedisInfoStringLatencyStats`). How we differ: commands take the time that `latency`
-//! says, most of them none; they are told in the order of their
-//! names, in Redis in that of a hash table; the mean time to live is that of all keys, in Redis of
-//! those that were sampled.
+//! genRedisInfoStringLatencyStats`). How we differ: command durations come from the cost model and
+//! are mostly zero; commands are sorted by name, not in hash table order; `avg_ttl` covers all
+//! keys, not a sample.
 
 use super::Lines;
 use crate::server::process::stats::Stat;

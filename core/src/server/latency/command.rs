@@ -80,7 +80,7 @@ fn history(series: &Series) -> Vec<Reply> {
     series.samples.iter().map(|sample| pair([sample.at_s, sample.taken_ms])).collect()
 }
 
-/// Forgets the events that are named, or all; how many these were.
+/// LATENCY RESET: clears the named events, or all. Replies with the number cleared.
 fn reset(server: &mut Server, named: &[Bytes]) -> Reply {
     let events = &mut server.latency.0;
     let is_named = |event: &str| {
@@ -91,7 +91,7 @@ fn reset(server: &mut Server, named: &[Bytes]) -> Reply {
     Reply::Integer(gone.len() as i64)
 }
 
-/// What is known of the calls of these commands and their subcommands, or of all.
+/// LATENCY HISTOGRAM for the named commands and their subcommands, or for all commands.
 fn histogram(server: &Server, named: &[Bytes]) -> Reply {
     let ran: Vec<(&str, u64)> = server
         .stats

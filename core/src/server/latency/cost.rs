@@ -1,10 +1,10 @@
-//! How long a call takes, as the slow log and LATENCY tell it.
+//! The cost model that gives commands a duration for the slow log and LATENCY.
 //!
-//! The problem: calls take no time here, but `KEYS *` on a large server, or LRANGE of a whole list,
-//! should show up where a person looks for slow calls. The idea: count what a call looks at. Each
-//! hundred elements take fifty microseconds; fewer take no time. Elements are those of the reply,
-//! the arguments, and all elements of the values that the command has to go through. That is about
-//! what a real server needs (measured), and it is only told: nobody waits for it.
+//! The problem: commands take no simulated time, but `KEYS *` on a large server, or LRANGE of a
+//! whole list, should show up as slow. The idea: count the elements that a command touches. Every
+//! full hundred costs 50 microseconds. Elements are those of the reply, the arguments, and the
+//! values that the command must traverse. That is close to the measured cost on a real server. The
+//! duration is only reported; it delays nothing.
 
 use bytes::Bytes;
 
@@ -14,10 +14,10 @@ use crate::words::Span;
 const ELEMENTS: u64 = 100;
 const TAKE: Span = Span::from_micros(50);
 
-/// Commands that go through all keys.
+/// Commands that traverse the whole keyspace.
 const ALL_KEYS: [&str; 4] = ["flushall", "flushdb", "keys", "save"];
 
-/// Commands that go through the whole values of their keys.
+/// Commands that traverse the whole values of their keys.
 const WHOLE_VALUES: [&str; 29] = [
     "copy",
     "del",
@@ -50,12 +50,12 @@ const WHOLE_VALUES: [&str; 29] = [
     "xinfo|stream",
 ];
 
-/// The time that so many elements take.
+/// Returns the modeled duration of processing `elements` elements.
 pub(in crate::server) fn of_elements(elements: u64) -> Span {
     TAKE * (elements / ELEMENTS)
 }
 
-/// What a call is going to look at, but for what it answers.
+/// Counts the elements that a command is about to touch, excluding its reply.
 pub(in crate::server) fn elements_before(keyspace: &Keyspace, spec: &Spec, args: &[Bytes]) -> u64 {
     let args_len = args.len() as u64;
     if spec.flags.contains(Flags::FAST) {
@@ -70,7 +70,7 @@ pub(in crate::server) fn elements_before(keyspace: &Keyspace, spec: &Spec, args:
     args_len
 }
 
-/// How many elements a reply has.
+/// Counts the scalar elements of a reply, recursively.
 pub(in crate::server) fn elements_of(reply: &Reply) -> u64 {
     let pairs = |pairs: &[(Reply, Reply)]| {
         pairs.iter().map(|(one, other)| elements_of(one) + elements_of(other)).sum()

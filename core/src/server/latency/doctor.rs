@@ -1,8 +1,8 @@
-//! LATENCY DOCTOR: what the samples mean, and what to do.
+//! LATENCY DOCTOR: a summary of the latency samples, with advice.
 //!
 //! The rule (Redis 7.0, `latency.c: createLatencyReport, analyzeLatencyForEvent`): each event is
-//! summed up; then follows the advice that belongs to the events, each piece once. How we differ:
-//! there is only the advice for events that happen here.
+//! summarized, followed by the applicable pieces of advice, each once. How we differ: there is
+//! advice only for events that are simulated.
 
 use std::fmt::Write;
 
@@ -24,7 +24,7 @@ const GREETING: &str = "\
 Dave, I have observed latency spikes in this Redis instance. You don't mind talking about it, do \
 you Dave?\n\n";
 
-/// Events, and the advice that belongs to them, in the order in which it is given.
+/// Each piece of advice with the events that trigger it, in output order.
 const ADVICE: [(&[&str], &str); 5] = [
     (
         &["command"],
@@ -101,7 +101,8 @@ fn summary(series: &Series, now_s: u64) -> String {
     )
 }
 
-/// Whether the slow log keeps what is looked for.
+/// Returns advice if the slow log is disabled or its threshold is above the latency monitor's;
+/// otherwise an empty string.
 fn about_slow_log(server: &Server, least_ms: u64) -> String {
     let slow_log_us = server.config.whole_number("slowlog-log-slower-than");
     let least_us = least_ms * 1_000;

@@ -1,8 +1,8 @@
-//! LATENCY GRAPH: the samples of an event as columns of characters.
+//! LATENCY GRAPH: an ASCII sparkline of an event's samples.
 //!
 //! The rule (Redis 7.0, `latency.c: latencyCommandGenSparkeline`, `sparkline.c`): four rows of
-//! three steps each, from the least sample to the greatest. Below each column stands, from top to
-//! bottom, how long ago it was. At most 80 columns stand side by side.
+//! three steps each span the range from the smallest sample to the largest. Each column is labeled
+//! vertically with the sample's age. The graph wraps after 80 columns.
 
 use super::{Sample, Series};
 
@@ -45,7 +45,7 @@ fn columns(samples: &[Sample], (low, high): (u64, u64), now_s: u64) -> String {
     text
 }
 
-/// What a column of this height shows in a row that begins at another.
+/// Returns the character for a column of `height` steps in the row that starts at step `row`.
 fn step(height: usize, row: usize) -> char {
     match height.checked_sub(row) {
         None => ' ',

@@ -1,9 +1,9 @@
-//! How many calls of a command took how long: LATENCY HISTOGRAM and INFO latencystats.
+//! Per-command latency histograms, for LATENCY HISTOGRAM and INFO latencystats.
 //!
 //! The rule (Redis 7.0, `server.c: updateCommandLatencyHistogram`, `latency.c: fillCommandCDF`,
-//! `hdr_histogram.c`): times are kept in nanoseconds, up to a second, with eight binary digits of
-//! precision. HISTOGRAM tells how many calls took up to 1, 2, 4 microseconds and so on. Calls that
-//! took no time count as one nanosecond.
+//! `hdr_histogram.c`): durations are recorded in nanoseconds, up to one second, with eight bits of
+//! precision. HISTOGRAM reports how many calls took up to 1, 2, 4, ... microseconds. Calls without
+//! a duration count as one nanosecond.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,8 @@ const LEAST_LEVEL: u32 = 10;
 const GREATEST_LEVEL: u32 = 30;
 const NS_MAX: u64 = 1_000_000_000;
 
-/// The calls that took time, by how long they did.
+/// Call counts by command and duration bucket in nanoseconds. Calls without a duration are not
+/// stored.
 #[derive(Clone, Debug, Default)]
 pub(in crate::server) struct Times(BTreeMap<(&'static str, u64), u64>);
 
@@ -24,7 +25,7 @@ impl Times {
         *self.0.entry((command, rounded(ns))).or_default() += 1;
     }
 
-    /// The times of a command that ran so often, as pairs of nanoseconds and calls.
+    /// Returns a command's `(nanoseconds, count)` buckets. The rest of its `calls` count as 1 ns.
     fn of(&self, command: &str, calls: u64) -> Vec<(u64, u64)> {
         let own = self.0.iter().filter(|((name, _), _)| *name == command);
         let slow: Vec<(u64, u64)> = own.map(|((_, ns), count)| (*ns, *count)).collect();
@@ -33,7 +34,7 @@ impl Times {
         first.into_iter().chain(slow).collect()
     }
 
-    /// How many calls took up to so many microseconds.
+    /// Returns the cumulative distribution as `(microseconds, calls)` pairs.
     pub fn levels(&self, command: &str, calls: u64) -> Vec<(u64, u64)> {
         let times = self.of(command, calls);
         let mut told: Vec<(u64, u64)> = Vec::new();
@@ -47,7 +48,7 @@ impl Times {
         told
     }
 
-    /// The nanoseconds that so many of a thousand calls took at most.
+    /// Returns the duration in nanoseconds at the given quantile, in thousandths.
     pub fn percentile(&self, command: &str, calls: u64, permille: u64) -> u64 {
         let wanted = ((calls * permille + 500) / 1_000).max(1);
         let mut counted = 0;
@@ -60,7 +61,7 @@ impl Times {
     }
 }
 
-/// The greatest time that looks the same.
+/// Rounds a duration up to the highest value of its histogram bucket.
 fn rounded(ns: u64) -> u64 {
     let unit = 1 << (ns.ilog2() + 1).saturating_sub(DIGITS);
     (ns / unit + 1) * unit - 1
@@ -70,7 +71,8 @@ fn rounded(ns: u64) -> u64 {
 mod tests {
     use super::*;
 
-    /// What a real server told of DEBUG SLEEP, whose calls took a little longer than asked.
+    /// The expected values were recorded on a real server with DEBUG SLEEP, which sleeps slightly
+    /// longer than requested.
     #[test]
     fn levels_and_percentiles_are_those_of_the_real_server() {
         let mut times = Times::default();

@@ -1,12 +1,13 @@
-//! LATENCY: when the process was held up, and by what.
+//! The latency monitor: samples of events that blocked the process.
 //!
-//! The rule (Redis 7.0, `latency.c: latencyAddSample, latencyResetEvent`, `server.c: call`): with a
-//! `latency-monitor-threshold`, whatever takes at least so many milliseconds is kept under the name
-//! of its event. Calls are `command`, or `fast-command` if they should be quick. Of each event the
-//! last 160 samples are kept, of each second only the worst; and the worst of all times.
+//! The rule (Redis 7.0, `latency.c: latencyAddSample, latencyResetEvent`, `server.c:
+//! call`): if `latency-monitor-threshold` is set, every operation that takes at least that many
+//! milliseconds is recorded under its event name. Commands are recorded as `command`, or
+//! `fast-command` if they have the `fast` flag. Each event keeps its last 160 samples, only the
+//! worst per second, and its all-time maximum.
 //!
-//! How we differ: only calls, expired keys and evicted keys take time (`cost`), and of the calls
-//! only those that sleep and MIGRATE hold anybody up. Events are told in the order of their names.
+//! How we differ: only commands, expiry and eviction have a duration (`cost`), and only DEBUG SLEEP
+//! and MIGRATE actually block the process. Events are sorted by name.
 
 mod command;
 pub(in crate::server) mod cost;
@@ -23,7 +24,7 @@ pub(in crate::server) use command::ROWS;
 
 const SAMPLES_MAX: usize = 160;
 
-/// What held the process up.
+/// The latency monitor's time series, by event name.
 #[derive(Clone, Debug, Default)]
 pub(in crate::server) struct Latency(BTreeMap<&'static str, Series>);
 
@@ -55,7 +56,7 @@ impl Series {
     }
 }
 
-/// Something took time. It is kept if it took too much.
+/// Records a latency sample if `taken` reaches `latency-monitor-threshold`.
 pub(in crate::server) fn watch(server: &mut Server, event: &'static str, taken: Span) {
     let least_ms = server.config.latency_least_ms;
     let taken_ms = taken.millis();

@@ -1,11 +1,12 @@
-//! MEMORY: what a person asks who wonders where the memory went.
+//! The MEMORY command: memory statistics and diagnostics.
 //!
-//! The rule (Redis 7.0, `object.c: memoryCommand, getMemoryDoctorReport`): STATS has the figures of
-//! INFO and those of the tables. DOCTOR says nothing of a server that uses less than 5 MB; then it
-//! looks for buffers, scripts and fragments that are too large. USAGE is a row of `data`.
+//! The rule (Redis 7.0, `object.c: memoryCommand, getMemoryDoctorReport`): STATS reports the
+//! numbers of INFO plus the hash table overheads. DOCTOR does not analyze a server that uses less
+//! than 5 MB; above that it looks for oversized buffers, script caches and fragmentation. USAGE is
+//! a data command.
 //!
-//! How we differ: there is no allocator, so nothing is ever fragmented, PURGE has nothing to do,
-//! and MALLOC-STATS answers as a server that was built without jemalloc.
+//! How we differ: no allocator is modeled, so there is no fragmentation, PURGE does nothing, and
+//! MALLOC-STATS replies like a server built without jemalloc.
 
 use super::{FUNCTIONS, Figures};
 use crate::data::{Group, Reply, Spec, TIE_TO_SLOT};
@@ -52,7 +53,7 @@ fn stats(server: &Server) -> Reply {
     let figures = Figures::of(server);
     let (used, resident) = (figures.used(), figures.resident());
     let number = |name: &'static str, value: u64| (name, Reply::Integer(value as i64));
-    // The real server computes them in 32 bits.
+    // Redis computes these ratios as 32-bit floats.
     let share = |part: f64, whole: u64| Reply::Double(f64::from((part / whole as f64) as f32));
     let mut lines = vec![
         number("peak.allocated", used),

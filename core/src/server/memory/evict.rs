@@ -1,22 +1,23 @@
-//! A server without room for more: which keys go, and who is refused.
+//! Key eviction when `maxmemory` is exceeded.
 //!
-//! The problem: a cache should forget what is needed least, but to know the best key for certain,
-//! one would have to look at all. The idea: look at a few at random, remember the best candidates
-//! of all looks, and take the best one.
+//! The problem: a cache should evict its least useful key, but finding it for certain would mean
+//! scanning all keys. The idea: sample a few at random, keep the best candidates of all samples in
+//! a pool, and evict the best one.
 //!
 //! The rule (Redis 7.0, `evict.c: performEvictions, evictionPoolPopulate`, `server.c:
 //! processCommand`):
-//! 1. Before each call, a server that uses more than `maxmemory` evicts keys until it does not. So
-//!    it does when the limit has changed, after the call that changed it. A replica leaves that to
-//!    its master, and while clients are paused no key goes.
-//! 2. `maxmemory-samples` keys are drawn for each key that goes. Sixteen candidates are remembered,
-//!    also those of earlier draws. `random` takes the first key that it draws.
-//! 3. Replicas get a DEL for each key, one by one.
-//! 4. If no key may go, calls that need memory are refused. So is everything between MULTI and
-//!    EXEC, for what is queued needs memory.
+//! 1. Before each command, a server that uses more than `maxmemory` evicts keys until it is within
+//!    the limit. It also does so after a command that changed the limit. A replica leaves eviction
+//!    to its master, and nothing is evicted while clients are paused.
+//! 2. `maxmemory-samples` keys are sampled per eviction. The pool holds sixteen candidates,
+//!    including those of earlier samples. The `random` policies evict the first key sampled.
+//! 3. A separate DEL is propagated for each key.
+//! 4. If no key can be evicted, commands that need memory are rejected. So is every command between
+//!    MULTI and EXEC, because queuing uses memory.
 //!
-//! How we differ: room is made at once, however much is needed (a real server gives itself half a
-//! millisecond, and goes on later). It is also made for calls that are then refused or redirected.
+//! How we differ: eviction completes at once, however much must be freed (Redis stops after half a
+//! millisecond and continues later). It also runs for commands that are then rejected or
+//! redirected.
 
 use bytes::Bytes;
 
@@ -30,7 +31,7 @@ use crate::words::{Dice, Time};
 
 const CANDIDATES_MAX: usize = 16;
 
-/// Whether there is room for a call that needs memory.
+/// Whether memory use is within `maxmemory` after eviction.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::server) enum Room {
     #[default]
@@ -38,18 +39,19 @@ pub(in crate::server) enum Room {
     Missing,
 }
 
-/// What a server remembers from one eviction to the next.
+/// The eviction state that persists between commands.
 #[derive(Clone, Debug, Default)]
 pub(in crate::server) struct Evictions {
-    /// How it was before the last call.
+    /// The result of the last eviction run.
     pub room: Room,
-    /// The limit by which room was made last.
+    /// The value of `maxmemory` in the last eviction run.
     limit: u64,
-    /// Keys that may go next, with how well they are fit for it; the best is the last.
+    /// The eviction pool: `(score, key)` in ascending order, so the best candidate is last.
     candidates: Vec<(u64, Bytes)>,
 }
 
-/// Rule 1. Without a limit this takes no time.
+/// Evicts keys until memory use is within `maxmemory` (rule 1). Returns immediately if there is no
+/// limit.
 pub(in crate::server) fn make_room(server: &mut Server) {
     let limit = server.config.memory_max;
     if limit > 0 || server.evictions.limit > 0 {
@@ -58,7 +60,7 @@ pub(in crate::server) fn make_room(server: &mut Server) {
     }
 }
 
-/// Rule 1, after calls that may have changed the limit.
+/// Runs eviction if `maxmemory` has changed since the last run (rule 1).
 pub(in crate::server) fn follow_limit(server: &mut Server) {
     if server.evictions.limit != server.config.memory_max {
         make_room(server);
@@ -98,7 +100,7 @@ fn remove(server: &mut Server, key: Bytes) {
     server.propagate(vec![[Bytes::from_static(b"DEL"), key].into()]);
 }
 
-/// The key that goes next; `None` if none may.
+/// Selects the next key to evict; `None` if the policy allows none.
 fn choose(server: &mut Server) -> Option<Bytes> {
     let policy = server.config.memory_policy;
     let order = policy.order()?;
@@ -118,7 +120,7 @@ fn choose(server: &mut Server) -> Option<Bytes> {
         for key in look.several(keyspace, dice, samples) {
             add(candidates, look.fitness(keyspace, &key), key);
         }
-        // A candidate may have gone meanwhile.
+        // A candidate may have been deleted since it was sampled.
         while let Some((_, key)) = candidates.pop() {
             if look.may_go(keyspace, &key) {
                 return Some(key);
@@ -128,7 +130,8 @@ fn choose(server: &mut Server) -> Option<Bytes> {
     None
 }
 
-/// Rule 2: puts a key among the candidates, if it is better than one of them or there is room.
+/// Inserts a key into the eviction pool if there is room or it scores higher than the worst entry
+/// (rule 2).
 fn add(candidates: &mut Vec<(u64, Bytes)>, fitness: u64, key: Bytes) {
     let place = candidates.iter().take_while(|(known, _)| *known < fitness).count();
     if candidates.len() < CANDIDATES_MAX {
@@ -139,11 +142,11 @@ fn add(candidates: &mut Vec<(u64, Bytes)>, fitness: u64, key: Bytes) {
     }
 }
 
-/// How keys are looked at.
+/// Samples and scores keys for an eviction policy.
 #[derive(Clone, Copy)]
 struct Look {
     order: Order,
-    /// Only keys with a time to live may go.
+    /// Whether only keys with a TTL may be evicted.
     volatile: bool,
     uses: Uses,
     now: Time,
@@ -163,7 +166,7 @@ impl Look {
         if self.volatile { keyspace.pick_expiring(draw) } else { keyspace.pick(draw) }
     }
 
-    /// So many different keys, or all that may go.
+    /// Samples `count` distinct evictable keys, or returns all if there are no more than that.
     fn several(self, keyspace: &Keyspace, dice: &mut Dice, count: usize) -> Vec<Bytes> {
         if self.count(keyspace) <= count {
             let all = keyspace.names().filter(|key| self.may_go(keyspace, key));
@@ -180,7 +183,7 @@ impl Look {
         found
     }
 
-    /// The greater, the sooner the key goes.
+    /// Returns a key's eviction score; higher scores are evicted first.
     fn fitness(self, keyspace: &Keyspace, key: &[u8]) -> u64 {
         match self.order {
             Order::LastUse => keyspace.idle_s(key, self.now),
@@ -200,8 +203,8 @@ mod tests {
 
     const OOM: &str = "-OOM command not allowed when used memory > 'maxmemory'.\r\n";
 
-    /// A server with 100 keys, of which the even ones have a time to live, and room for half of
-    /// what they take.
+    /// Starts a server with 100 keys, the even ones with a TTL, and sets `maxmemory` about 20 keys
+    /// below its memory use.
     fn full(policy: &str) -> (Server, crate::words::ConnId) {
         let mut server = Server::start_alone();
         let client = server.connect();

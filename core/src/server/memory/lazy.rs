@@ -1,10 +1,10 @@
-//! How many values were freed aside, by somebody else than who deleted them.
+//! Counts lazily freed objects (`lazyfreed_objects` in INFO).
 //!
 //! The rule (Redis 7.0, `lazyfree.c: freeObjAsync, emptyDbAsync`, `db.c: getFlushCommandFlags`): a
-//! value that lies in more than 64 pieces of memory is freed aside by UNLINK, and by DEL with
-//! `lazyfree-lazy-user-del`. All keys of a flush are, with ASYNC or `lazyfree-lazy-user-flush`. How
-//! we differ: that takes no time, and nothing is ever pending. Keys that expire, or that are
-//! evicted or replaced, do not count, whatever the settings say.
+//! value with more than 64 allocations is freed in the background by UNLINK, and by DEL with
+//! `lazyfree-lazy-user-del`. So are all keys of a flush with ASYNC or `lazyfree-lazy-user-flush`.
+//! How we differ: freeing takes no time, so nothing is ever pending. Expired, evicted and
+//! overwritten keys are never counted, regardless of the settings.
 
 use bytes::Bytes;
 
@@ -14,7 +14,7 @@ use crate::server::process::stats::Stat;
 
 const PIECES_MAX: u64 = 64;
 
-/// A call is about to run; if it deletes keys, those are counted that are freed aside.
+/// Counts the values that a command will free lazily. Must be called before the command runs.
 pub(in crate::server) fn count(server: &mut Server, spec: &Spec, args: &[Bytes]) {
     let says = |word: &str| args[1..].iter().any(|arg| arg.eq_ignore_ascii_case(word.as_bytes()));
     let is_on = |setting: &'static str| {

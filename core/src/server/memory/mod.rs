@@ -1,12 +1,11 @@
-//! The memory of a server: what takes how much of it, and the limit.
+//! Memory accounting and the `maxmemory` limit.
 //!
-//! The rule (Redis 7.0, `object.c: getMemoryOverheadData`): what is used is what an empty server
-//! uses, and the buffers, the tables and the data of now. How we differ: no allocator is modelled.
-//! An empty server uses what a small real one does (measured), each client 20 KiB; the peak is
-//! never above what is used now, and the process always holds so much more.
+//! The rule (Redis 7.0, `object.c: getMemoryOverheadData`): used memory is the startup baseline
+//! plus the current buffers, hash tables and data. How we differ: no allocator is modeled. The
+//! baseline was measured on a small real server, and each client counts as 20 KiB. The peak equals
+//! the current use, and RSS exceeds it by a constant.
 //!
-//! `evict` makes room, `policy` says at whose cost, `lazy` counts what is freed aside, and
-//! `command` is MEMORY.
+//! The submodules cover eviction, its policies, lazy freeing and the MEMORY command.
 
 pub(in crate::server) mod command;
 pub(in crate::server) mod evict;
@@ -18,12 +17,12 @@ use crate::data::{TIE_TO_SLOT, Weight};
 
 const STARTUP: u64 = 1_600_296;
 const PER_CLIENT: u64 = 20_480;
-/// What a process has besides what it uses.
+/// The constant by which RSS exceeds used memory, in bytes.
 const BESIDES: u64 = 4_800_000;
-/// What there is for functions before there are any.
+/// The memory of the function engine without any libraries, in bytes.
 pub(in crate::server) const FUNCTIONS: u64 = 200;
 
-/// How many bytes are used for what.
+/// A breakdown of a server's memory use, in bytes, with its key count.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::server) struct Figures {
     pub startup: u64,
@@ -53,7 +52,7 @@ impl Figures {
         self.startup + self.backlog + self.clients + self.weight.all
     }
 
-    /// All but the keys and their values.
+    /// Returns used memory minus the dataset.
     pub fn overhead(&self) -> u64 {
         self.used() - self.dataset()
     }
@@ -62,7 +61,7 @@ impl Figures {
         self.weight.all.saturating_sub(self.weight.table + self.weight.expiries)
     }
 
-    /// The share of the data in what was used since the start, in percent.
+    /// Returns the dataset's share of the memory used above the startup baseline, in percent.
     pub fn dataset_percent(&self) -> f64 {
         self.dataset() as f64 * 100.0 / self.since_start() as f64
     }
@@ -71,7 +70,7 @@ impl Figures {
         (self.used() - self.startup).max(1)
     }
 
-    /// What the whole process holds.
+    /// Returns the resident set size (RSS).
     pub fn resident(&self) -> u64 {
         self.used() + BESIDES
     }

@@ -1,4 +1,4 @@
-//! Which keys go first when there is no room (Redis 7.0, `config.c: maxmemory_policy_enum`).
+//! Eviction policies (Redis 7.0, `config.c: maxmemory_policy_enum`).
 
 /// A `maxmemory-policy`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -13,7 +13,7 @@ pub enum Policy {
     NoEviction,
 }
 
-/// What makes a key go before another one.
+/// The criterion by which keys are ranked for eviction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::server) enum Order {
     LastUse,
@@ -34,7 +34,7 @@ impl Policy {
         Policy::NoEviction,
     ];
 
-    /// Their names, in the same order.
+    /// The configuration names of the policies, in the order of `ALL`.
     pub const NAMES: &'static [&'static str] = &[
         "volatile-lru",
         "volatile-lfu",
@@ -50,7 +50,7 @@ impl Policy {
         Policy::NAMES[self as usize]
     }
 
-    /// How keys are chosen, if any may go.
+    /// Returns the eviction criterion; `None` for `noeviction`.
     pub(in crate::server) fn order(self) -> Option<Order> {
         match self {
             Policy::VolatileLru | Policy::AllkeysLru => Some(Order::LastUse),
@@ -61,7 +61,7 @@ impl Policy {
         }
     }
 
-    /// Whether only keys with a time to live may go.
+    /// Whether only keys with a TTL may be evicted.
     pub(in crate::server) fn spares_lasting_keys(self) -> bool {
         use Policy::{VolatileLfu, VolatileLru, VolatileRandom, VolatileTtl};
         matches!(self, VolatileLru | VolatileLfu | VolatileRandom | VolatileTtl)

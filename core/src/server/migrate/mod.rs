@@ -1,27 +1,27 @@
-//! MIGRATE: keys leave this node for another one, and this node waits until they are there.
+//! The MIGRATE command: moves keys to another node and blocks until they have arrived.
 //!
-//! The problem: a key that moves must never be at two nodes or at none, for anybody who asks. The
-//! idea: the source sends the values to the target as a client would, and does *nothing else* until
-//! the target has answered. Only then it deletes what was taken. Whoever asks meanwhile waits.
+//! The problem: no client may ever see a moving key on two nodes or on none. The idea: the source
+//! sends the values to the target as a client would, and does *nothing else* until the target has
+//! replied. Only then does it delete the accepted keys. Other clients wait meanwhile.
 //!
 //! The rule (Redis 7.0, `cluster.c: migrateCommand, migrateGetSocket`):
-//! 1. The options are read, then timeout and database. A timeout of 0 or less means a second.
-//! 2. Keys that are not here are left out; if none is left the answer is NOKEY.
-//! 3. A connection to the target is opened, or one that was used in the last ten seconds is used
-//!    again. On it go AUTH if it was asked for, SELECT unless the database is the last one, and
-//!    RESTORE-ASKING for each key, with the rest of its time to live; all at once.
-//! 4. Each reply is waited for as long as the timeout says. A key whose reply is no error is
-//!    deleted, unless COPY was said; what replicas get is DEL. If AUTH or SELECT failed, no key is.
-//! 5. The first error of the target is the answer, after all replies are read. A connection that
-//!    ends before the first key was answered is tried once more; a timeout is not.
-//! 6. If nobody answers at the address, the calls are written after the timeout all the same, and
-//!    have as long to leave: the error is one of writing. Only a host without an address is an
-//!    error of connecting, at once.
+//! 1. The options are parsed, then the timeout and the database. A timeout of 0 or less means one
+//!    second.
+//! 2. Missing keys are skipped; if none is left, the reply is NOKEY.
+//! 3. A connection to the target is opened, or one used in the last ten seconds is reused. One
+//!    pipeline carries AUTH if requested, SELECT unless the database is already selected, and
+//!    RESTORE-ASKING for each key with its remaining TTL.
+//! 4. The timeout applies to each reply. A key whose reply is not an error is deleted, unless COPY
+//!    was given, and a DEL is propagated. If AUTH or SELECT failed, no key is deleted.
+//! 5. After all replies are read, the target's first error becomes the reply. A connection that
+//!    closes before the reply for the first key is retried once; a timeout is not.
+//! 6. If the connection attempt times out, the commands are written anyway, with the same timeout,
+//!    so the error is a write error. Only an unresolvable host gives a connect error, immediately.
 //!
-//! `order` reads the call, `progress` keeps how far it has come, `targets` keeps the connections.
+//! The submodules hold the parsed arguments, the progress of a migration, and the connection cache.
 //!
-//! How we differ: a real process also waits while it connects to an address that nobody answers
-//! for; its replies to earlier calls of the same input leave only afterwards.
+//! How we differ: a real process also blocks while it connects to an unresponsive address, and
+//! sends its replies to earlier commands of the same input only afterwards.
 
 pub(in crate::server) mod order;
 pub(in crate::server) mod progress;
@@ -71,10 +71,10 @@ pub(in crate::server) const ROWS: &[ServerRow] = &[ServerRow {
     run: Run::Asks(migrate),
 }];
 
-/// What moves, and the connections on which it does.
+/// The pending MIGRATE commands and the cached connections to their targets.
 #[derive(Clone, Debug, Default)]
 pub(in crate::server) struct Migrations {
-    /// The first one runs, the others wait for it.
+    /// The pending migrations; only the first is in progress.
     pub(in crate::server) queue: VecDeque<Migration>,
     pub(in crate::server) targets: Targets,
 }

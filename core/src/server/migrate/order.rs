@@ -1,4 +1,4 @@
-//! What a call of MIGRATE asks for: rule 1.
+//! Parses the arguments of MIGRATE (rule 1).
 
 use std::net::{IpAddr, Ipv4Addr};
 
@@ -7,29 +7,29 @@ use bytes::Bytes;
 use crate::data::{self, Reply};
 use crate::words::Span;
 
-/// A call of MIGRATE, read.
+/// The parsed arguments of MIGRATE.
 #[derive(Clone, Debug)]
 pub(in crate::server) struct Order {
-    /// Nothing if the name is no address that could be reached.
+    /// The target's IP address; `None` if the host cannot be resolved.
     pub(in crate::server) ip: Option<Ipv4Addr>,
     pub(in crate::server) port: u16,
     pub(in crate::server) database: i64,
     pub(in crate::server) timeout: Span,
     pub(in crate::server) after: After,
     pub(in crate::server) replace: Replace,
-    /// The arguments of AUTH, if it is to be said.
+    /// The arguments for AUTH on the target; empty if none is sent.
     pub(in crate::server) auth: Vec<Bytes>,
     pub(in crate::server) keys: Vec<Bytes>,
 }
 
-/// What happens to a key that the target has taken.
+/// Whether the source deletes a key that the target has accepted, or keeps it (COPY).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::server) enum After {
     Delete,
     Keep,
 }
 
-/// Whether a key of the same name at the target gives way.
+/// Whether an existing key on the target is overwritten (REPLACE).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::server) enum Replace {
     Yes,
@@ -82,10 +82,10 @@ impl Order {
     }
 }
 
-/// The address of a host: names are not looked up, but for the one that every machine knows. All
-/// nodes listen at every address of their machine, which in IPv4 are those that begin with 127.
+/// Resolves a host without DNS: only IP addresses and `localhost` are understood. Nodes listen on
+/// all addresses of their machine, so loopback and unspecified addresses map to 127.0.0.1.
 pub(in crate::server) fn resolve(host: &[u8]) -> Option<Ipv4Addr> {
-    /// An address at which nobody ever is (RFC 5737), for those in IPv6.
+    /// An unreachable documentation address (RFC 5737) that stands in for IPv6 addresses.
     const ELSEWHERE: Ipv4Addr = Ipv4Addr::new(192, 0, 2, 1);
     let host = std::str::from_utf8(host).ok()?;
     let ip = match host {
@@ -99,19 +99,18 @@ pub(in crate::server) fn resolve(host: &[u8]) -> Option<Ipv4Addr> {
     })
 }
 
-/// The number that a text begins with, as C's `atoi` reads it.
+/// Parses the numeric prefix of a port like C's `atoi`, wrapping at 16 bits.
 pub(in crate::server) fn leading_port(port: &[u8]) -> u16 {
     let digits = port.iter().take_while(|byte| byte.is_ascii_digit());
     digits.fold(0u16, |port, digit| port.wrapping_mul(10).wrapping_add(u16::from(digit - b'0')))
 }
-/// Where the keys of a call stand: after the word KEYS, if the argument where a single key would
-/// stand is empty. A word behind AUTH, and two behind AUTH2, are none of its words (`cluster.c:
-/// migrateGetKeys`).
+/// Returns the indices of MIGRATE's keys: those after KEYS if the single-key argument is empty. The
+/// values of AUTH and AUTH2 are skipped in the search for KEYS (`cluster.c: migrateGetKeys`).
 pub(in crate::server) fn places_of_keys(args: &[Bytes]) -> Vec<usize> {
     const KEY: usize = 3;
     const OPTIONS: usize = 6;
     let mut at = OPTIONS;
-    // The last argument is no word behind which keys could follow.
+    // The last argument is not examined: no keys could follow it.
     while at + 1 < args.len() {
         at += match args[at].to_ascii_lowercase().as_slice() {
             b"keys" if !args[KEY].is_empty() => return Vec::new(),

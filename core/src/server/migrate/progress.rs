@@ -1,4 +1,4 @@
-//! How far one MIGRATE has come.
+//! The state of a MIGRATE command in progress.
 
 use bytes::Bytes;
 
@@ -6,7 +6,7 @@ use super::order::Order;
 use crate::data::Reply;
 use crate::words::{ConnId, Time};
 
-/// A call of MIGRATE that was not answered yet.
+/// A MIGRATE command that has not been answered yet.
 #[derive(Clone, Debug)]
 pub(in crate::server) struct Migration {
     pub(in crate::server) client: ConnId,
@@ -15,12 +15,12 @@ pub(in crate::server) struct Migration {
     pub(in crate::server) keys: Vec<Bytes>,
     pub(in crate::server) again: Again,
     pub(in crate::server) stage: Stage,
-    /// What the target has answered so far.
+    /// The target's replies so far.
     pub(in crate::server) answers: Answers,
     pub(in crate::server) since: Time,
 }
 
-/// Whether a connection that ends too early is tried once more.
+/// Whether a connection that closes early may still be retried.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::server) enum Again {
     Yes,
@@ -30,26 +30,26 @@ pub(in crate::server) enum Again {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::server) enum Stage {
     Connecting,
-    /// Nobody answered; the calls are written all the same.
+    /// The connection attempt timed out; the commands are written anyway.
     Unanswered,
-    /// The calls were sent.
+    /// The commands have been sent.
     Sent,
 }
 
 #[derive(Clone, Debug, Default)]
 pub(in crate::server) struct Answers {
-    /// How many replies come before those about keys: to AUTH and to SELECT.
+    /// The number of replies, to AUTH and SELECT, that precede those for the keys.
     pub(in crate::server) before_keys: usize,
     pub(in crate::server) read: usize,
-    /// An error before the keys; it speaks against all of them.
+    /// The error of AUTH or SELECT, which fails all keys.
     pub(in crate::server) refused: Option<String>,
-    /// The first error about a key.
+    /// The first error for a key.
     pub(in crate::server) error: Option<String>,
     pub(in crate::server) taken: Vec<Bytes>,
 }
 
 impl Answers {
-    /// Takes one reply in.
+    /// Records the target's next reply.
     pub(in crate::server) fn take(&mut self, reply: Reply, keys: &[Bytes]) {
         let at = self.read;
         self.read += 1;
@@ -76,7 +76,7 @@ impl Answers {
     }
 }
 
-/// How a migration ended that the target did not answer to its end.
+/// The I/O step in which a migration failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::server) enum Broken {
     Connecting,

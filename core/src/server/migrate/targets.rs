@@ -1,4 +1,4 @@
-//! The connections on which keys have moved, kept for the next ones: rule 3.
+//! The cache of connections to MIGRATE targets (rule 3).
 
 use bytes::{Bytes, BytesMut};
 
@@ -7,13 +7,13 @@ use crate::words::ConnId;
 /// How long a connection is kept after its last use, in seconds.
 pub(in crate::server) const KEPT_S: u64 = 10;
 
-/// A connection to a target.
+/// A cached connection to a MIGRATE target.
 #[derive(Clone, Debug)]
 pub(in crate::server) struct Target {
     pub(in crate::server) host: Bytes,
     pub(in crate::server) port: Bytes,
     pub(in crate::server) conn: ConnId,
-    /// The database that it was told to use last, if that went well.
+    /// The database that was last selected successfully.
     pub(in crate::server) database: Option<i64>,
     pub(in crate::server) input: BytesMut,
     pub(in crate::server) used_s: u64,
@@ -25,7 +25,7 @@ pub(in crate::server) struct Targets {
 }
 
 impl Targets {
-    /// The connection to a host and port, as they were spelled, which is used now.
+    /// Looks up a cached connection by literal host and port, and marks it as used.
     pub(in crate::server) fn reuse(
         &mut self,
         host: &[u8],
@@ -52,7 +52,8 @@ impl Targets {
         self.list.retain(|target| target.conn != conn);
     }
 
-    /// Those that were not used for too long (`cluster.c: migrateCloseTimedoutSockets`).
+    /// Returns the connections that have been idle for too long
+    /// (`cluster.c: migrateCloseTimedoutSockets`).
     pub(in crate::server) fn unused(&self, now_s: u64) -> Vec<ConnId> {
         let is_unused = |target: &&Target| now_s.saturating_sub(target.used_s) > KEPT_S;
         self.list.iter().filter(is_unused).map(|target| target.conn).collect()

@@ -1,15 +1,14 @@
-//! The process: which start it is, since when it runs, the name of this run, and what it has
-//! counted (`stats`).
+//! The identity of a server process (incarnation, start time, run ID) and its statistics.
 //!
-//! The rule (Redis 7.0, `server.c: initServerConfig`): each start has a random run id. How we
-//! differ: its letters come from dice of their own, so that nothing else is drawn differently; the
-//! process id is made up, the same for each run of the simulator.
+//! The rule (Redis 7.0, `server.c: initServerConfig`): each start has a random run ID. How we
+//! differ: it comes from a separate RNG, so that other random choices are not affected; the process
+//! ID is synthetic and the same in every simulation run.
 
 pub(in crate::server) mod stats;
 
 use crate::words::{Dice, NodeId, Time};
 
-/// One life of a node.
+/// One incarnation of a node, from its start to its exit.
 #[derive(Clone, Debug)]
 pub(in crate::server) struct Process {
     incarnation: u32,
@@ -36,7 +35,7 @@ impl Process {
     }
 }
 
-/// A made-up process id.
+/// Returns a synthetic, deterministic process ID.
 pub fn process_id(port: u16, incarnation: u32) -> u32 {
     1_000 + u32::from(port) % 10_000 + 311 * incarnation
 }

@@ -1,9 +1,9 @@
-//! What a node counts, for INFO.
+//! The server statistics that INFO reports.
 //!
-//! The rule (Redis 7.0, `server.c: resetServerStats, serverCron, call,
-//! afterErrorReply`): counters grow until CONFIG RESETSTAT or the end of the process. A command
-//! counts when it runs, one that was refused does not; an error counts under its first word. Rates
-//! are the mean of the last sixteen ticks. How we differ: calls take the time that `latency` says.
+//! The rule (Redis 7.0, `server.c: resetServerStats, serverCron, call, afterErrorReply`): counters
+//! grow until CONFIG RESETSTAT or the end of the process. A command counts as processed when it
+//! runs, not when it is rejected. An error is counted under its first word. Rates are the mean of
+//! the last sixteen cron samples. How we differ: command durations come from the cost model.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use crate::data::{Reply, Seen};
 use crate::server::latency::histogram::Times;
 use crate::words::Span;
 
-/// What is counted.
+/// A server-wide counter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::server) enum Stat {
     Connections,
@@ -45,11 +45,11 @@ pub(in crate::server) struct Stats {
     commands: BTreeMap<&'static str, Calls>,
     times: Times,
     rates: Rates,
-    /// Changes of keys; a reset of the counters leaves them.
+    /// The number of keyspace changes. CONFIG RESETSTAT does not clear it.
     changes: u64,
 }
 
-/// How often a command was called.
+/// The statistics of one command, as in INFO commandstats.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::server) struct Calls {
     pub run: u64,
@@ -58,13 +58,13 @@ pub(in crate::server) struct Calls {
     pub took: Span,
 }
 
-/// What there are rates of, in the order of INFO.
+/// The counters that have an instantaneous rate, in the order of INFO.
 pub(in crate::server) const RATED: [Stat; 5] =
     [Stat::Commands, Stat::BytesIn, Stat::BytesOut, Stat::StreamBytesIn, Stat::StreamBytesOut];
 
 const SAMPLES: usize = 16;
 
-/// The last samples of all rates, per second.
+/// A ring buffer of the latest per-second rate samples.
 #[derive(Clone, Debug, Default)]
 struct Rates {
     samples: [[u32; RATED.len()]; SAMPLES],
@@ -90,12 +90,12 @@ impl Stats {
         self.changes += count;
     }
 
-    /// How many changes of keys there were since they were last saved.
+    /// Returns the number of keyspace changes since the process started.
     pub(in crate::server) fn changes(&self) -> u64 {
         self.changes
     }
 
-    /// A call that was refused before it ran; its name, if there is such a command.
+    /// Records a rejected command and its error; `command` is `None` if it is unknown.
     pub(in crate::server) fn refused(&mut self, command: Option<&'static str>, error: &Reply) {
         if let Some(command) = command {
             self.commands.entry(command).or_default().refused += 1;
@@ -103,7 +103,8 @@ impl Stats {
         self.count_error(error);
     }
 
-    /// A call that ran. What the keys were asked counts only for those that read.
+    /// Records an executed command, with its error if it failed, and the hits, misses and expired
+    /// keys in `seen`.
     pub(in crate::server) fn ran(&mut self, command: &'static str, reply: &Reply, seen: Seen) {
         self.count(Stat::Commands);
         let calls = self.commands.entry(command).or_default();
@@ -115,7 +116,7 @@ impl Stats {
         self.add(Stat::Misses, seen.misses);
     }
 
-    /// A call that ran took time.
+    /// Records the duration of an executed command.
     pub(in crate::server) fn took(&mut self, command: &'static str, span: Span) {
         let calls = self.commands.entry(command).or_default();
         calls.took = calls.took + span;
@@ -126,13 +127,13 @@ impl Stats {
         &self.times
     }
 
-    /// A call that ran and was answered later, with an error.
+    /// Records the failure of a command whose error reply was deferred.
     pub(in crate::server) fn failed(&mut self, command: &'static str, error: &Reply) {
         self.commands.entry(command).or_default().failed += 1;
         self.count_error(error);
     }
 
-    /// A call failed with an error that was counted when another call gave it.
+    /// Increments `failed_calls` without touching `errorstats`.
     pub(in crate::server) fn failed_as_another(&mut self, command: &'static str) {
         self.commands.entry(command).or_default().failed += 1;
     }
@@ -153,18 +154,18 @@ impl Stats {
         self.commands.iter().map(|(name, calls)| (*name, *calls))
     }
 
-    /// Samples the rates, once a tick.
+    /// Samples the instantaneous rates. Called in every cron run.
     pub(in crate::server) fn sample(&mut self, now_ms: u64) {
         let counted = RATED.map(|stat| self.of(stat));
         self.rates.sample(counted, now_ms);
     }
 
-    /// The rates per second, in the order of [`RATED`].
+    /// Returns the rates per second, in the order of [`RATED`].
     pub(in crate::server) fn rates(&self) -> [u64; RATED.len()] {
         self.rates.means()
     }
 
-    /// Forgets everything (CONFIG RESETSTAT).
+    /// Resets all statistics except the change count (CONFIG RESETSTAT).
     pub(in crate::server) fn reset(&mut self) {
         *self = Stats { changes: self.changes, ..Stats::default() };
     }
@@ -176,7 +177,7 @@ impl Rates {
         if self.at_ms > 0 && passed_ms > 0 {
             self.samples[self.next] = std::array::from_fn(|rate| {
                 let since = counted[rate].saturating_sub(self.counted[rate]);
-                // A division takes long, and mostly there is nothing to divide.
+                // Skips the slow division in the common case of no change.
                 let per_second = if since == 0 { 0 } else { since * 1_000 / passed_ms };
                 u32::try_from(per_second).unwrap_or(u32::MAX)
             });

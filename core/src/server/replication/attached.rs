@@ -1,4 +1,4 @@
-//! A replica, as its master knows it.
+//! The master's record of a connected replica.
 
 use std::net::Ipv4Addr;
 
@@ -10,7 +10,7 @@ use crate::port::stream::Entry;
 use crate::port::{Effects, Packet};
 use crate::words::{Addr, ConnId};
 
-/// A replica that is connected to this master.
+/// The master's state for one connected replica.
 #[derive(Clone, Debug)]
 pub(in crate::server) struct Replica {
     pub(in crate::server) conn: ConnId,
@@ -21,28 +21,28 @@ pub(in crate::server) struct Replica {
     pub(in crate::server) last_ack_s: u64,
 }
 
-/// In which terms a replica is spoken to.
+/// How a replica's link is encoded: typed messages or RESP bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::server) enum Speech {
-    /// In values: it is a node.
+    /// Typed messages, for a simulated node.
     Parts,
     Bytes(Introduction),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::server) enum Phase {
-    /// Said on which port it listens; no replica yet.
+    /// The replica has sent its listening port, but no PSYNC yet.
     Greeted,
     WaitsForSnapshot {
         since_s: u64,
     },
-    /// Gets the stream, has not acknowledged any of it.
+    /// The replica receives the stream but has not acknowledged any of it.
     Loading,
     Online,
 }
 
 impl Replica {
-    /// A replica that has not asked for the stream yet.
+    /// Creates a replica that has not sent PSYNC yet.
     pub(in crate::server) fn new(
         conn: ConnId,
         (ip, port): (Ipv4Addr, u16),
@@ -57,7 +57,7 @@ impl Replica {
         self.phase == Phase::Online
     }
 
-    /// As INFO lists it, once it has asked for the stream.
+    /// Returns the replica's INFO entry; `None` before it has requested the stream.
     pub(in crate::server) fn attached(&self, now_s: u64) -> Option<Attached> {
         let (state, lag_s) = match self.phase {
             Phase::Greeted => return None,
@@ -67,32 +67,34 @@ impl Replica {
         Some(Attached { addr: self.addr, state, acked: self.acked, lag_s })
     }
 
-    /// For how long it has acknowledged nothing.
+    /// Returns the seconds since the replica's last acknowledgment.
     pub(in crate::server) fn silence_s(&self, now_s: u64) -> u64 {
         now_s.saturating_sub(self.last_ack_s)
     }
 
-    /// Whether it has asked for the stream.
+    /// Whether the replica has sent SYNC or PSYNC.
     pub(in crate::server) fn is_attached(&self) -> bool {
         self.phase != Phase::Greeted
     }
 
-    /// Whether it gets its snapshot at once: it is not made for others as well.
+    /// Whether the replica lacks `capa eof`, and so gets its snapshot without the diskless sync
+    /// delay.
     pub(in crate::server) fn is_hasty(&self) -> bool {
         matches!(self.speech, Speech::Bytes(said) if said.end == End::Counted)
     }
 
-    /// Whether it wanted nothing but the snapshot.
+    /// Whether the replica requested only the snapshot (`rdb-only`) and is dropped after it.
     pub(in crate::server) fn leaves_after_snapshot(&self) -> bool {
         matches!(self.speech, Speech::Bytes(said) if said.wants == Wants::SnapshotOnly)
     }
 
-    /// Who was told how long the snapshot is needs not say that it has it.
+    /// Returns the phase after the snapshot is sent. A replica that got a length-prefixed snapshot,
+    /// or never acknowledges, is online at once.
     pub(in crate::server) fn phase_after_snapshot(&self) -> Phase {
         if self.is_hasty() || !self.acknowledges() { Phase::Online } else { Phase::Loading }
     }
 
-    /// Whether it says how far it is.
+    /// Whether the replica sends REPLCONF ACK; those that used SYNC do not.
     pub(in crate::server) fn acknowledges(&self) -> bool {
         !matches!(self.speech, Speech::Bytes(said) if said.asked == Asked::Sync)
     }

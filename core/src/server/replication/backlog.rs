@@ -1,14 +1,13 @@
-//! The backlog: the last part of the stream, kept for replicas that come back.
+//! The replication backlog: the tail of the stream, kept for partial resyncs.
 //!
-//! The rule (Redis 7.0, `replication.c: feedReplicationBuffer,
-//! incrementalTrimReplicationBacklog`): the bytes of the stream lie in blocks, one after the other.
-//! A block is made for what does not fit into the one before it, of 16 KiB at least and of a
-//! sixteenth of `repl-backlog-size` at most, and takes all that the allocator gives for that. The
-//! oldest block goes as soon as the rest without it is still longer than `repl-backlog-size`; so a
-//! backlog is longer than that by up to two blocks.
+//! The rule (Redis 7.0, `replication.c: feedReplicationBuffer, incrementalTrimReplicationBacklog`):
+//! the stream is stored in consecutive blocks. A new block is allocated for the bytes that do not
+//! fit into the previous one, with at least 16 KiB and at most a sixteenth of `repl-backlog-size`,
+//! and uses the allocator's full rounded size. The oldest block is freed once the remainder still
+//! exceeds `repl-backlog-size`, so the backlog can exceed it by up to two blocks.
 //!
-//! How we differ: a replica that is slow to read what it is sent keeps no block from going; and a
-//! replica's blocks are made as its master's, whatever came in one reading.
+//! How we differ: a slow replica does not keep blocks from being freed, and a replica allocates
+//! blocks like its master, regardless of how much each read returned.
 
 use std::sync::Arc;
 
@@ -17,21 +16,21 @@ use bytes::{Bytes, BytesMut};
 use crate::data::{call_len, decode_call, each_piece, push_call};
 use crate::port::stream::Entry;
 
-/// The least that `repl-backlog-size` can be set to.
+/// The minimum of `repl-backlog-size`.
 pub(in crate::server) const BYTES_MIN: u64 = 16 * 1024;
-/// A block holds no less, unless the allocator's rounding is counted.
+/// The minimum block capacity, before the allocator's rounding.
 pub(in crate::server) const BLOCK_BYTES_MIN: u64 = 16 * 1024;
-/// What a block takes in memory before its bytes.
+/// The size of a block's header.
 pub(in crate::server) const BLOCK_HEAD_BYTES: u64 = 40;
 
-/// The last bytes of the stream; cloning it is cheap.
+/// The tail of the replication stream, in blocks. Cloning it is cheap.
 #[derive(Clone, Debug)]
 pub(in crate::server) struct Backlog {
     /// The blocks that are full.
     pub(in crate::server) full: imbl::Vector<Bytes>,
     /// The newest block.
     pub(in crate::server) open: Arc<BytesMut>,
-    /// How many bytes more fit into the newest block.
+    /// The free capacity of the newest block, in bytes.
     pub(in crate::server) room: u64,
     /// The offset before the first byte.
     pub(in crate::server) start: u64,
@@ -40,7 +39,7 @@ pub(in crate::server) struct Backlog {
 }
 
 impl Backlog {
-    /// A backlog in which nothing follows `offset` yet.
+    /// Creates an empty backlog that starts after `offset`.
     pub(in crate::server) fn new(offset: u64) -> Backlog {
         Backlog {
             full: imbl::Vector::new(),
@@ -51,8 +50,8 @@ impl Backlog {
         }
     }
 
-    /// Adds a command; the oldest blocks go if it is more than `bytes_max` without them. A command
-    /// that does not begin where the last one ended begins a new history.
+    /// Appends a command and trims the backlog to `bytes_max`. A command that is not contiguous
+    /// with the previous one resets the backlog.
     pub(in crate::server) fn push(&mut self, entry: &Entry, bytes_max: u64) {
         let begin = entry.end - call_len(&entry.args);
         if begin != self.end {
@@ -68,13 +67,13 @@ impl Backlog {
         }
     }
 
-    /// Adds bytes, in new blocks as far as they do not fit.
+    /// Appends bytes, allocating new blocks as needed.
     pub(in crate::server) fn append(&mut self, mut bytes: &[u8], bytes_max: u64) {
         while !bytes.is_empty() {
             if self.room == 0 {
                 self.room = block_bytes(bytes.len() as u64, bytes_max);
                 if !self.open.is_empty() {
-                    // Who has filled one block will fill the next.
+                    // Preallocate: a stream that filled one block is likely to fill the next.
                     let next = Arc::new(BytesMut::with_capacity(self.room as usize));
                     let full = std::mem::replace(&mut self.open, next);
                     self.full.push_back(Arc::unwrap_or_clone(full).freeze());
@@ -89,7 +88,7 @@ impl Backlog {
         }
     }
 
-    /// Lets the oldest blocks go without which more than `bytes_max` is left.
+    /// Frees the oldest blocks while the remainder exceeds `bytes_max`.
     pub(in crate::server) fn trim(&mut self, bytes_max: u64) {
         while let Some(oldest) = self.full.front().map(|block| block.len() as u64)
             && self.end - self.start - oldest > bytes_max
@@ -99,17 +98,17 @@ impl Backlog {
         }
     }
 
-    /// The number of its first byte, counted from 1, and how many bytes it has.
+    /// Returns the 1-based offset of the first byte, and the length in bytes.
     pub(in crate::server) fn span(&self) -> (u64, u64) {
         (self.start + 1, self.end - self.start)
     }
 
-    /// Whether it still has all that follows `offset`.
+    /// Whether the backlog holds everything after `offset`.
     pub(in crate::server) fn reaches(&self, offset: u64) -> bool {
         (self.start..=self.end).contains(&offset)
     }
 
-    /// The bytes that follow `offset`, if it still has all of them.
+    /// Returns the bytes after `offset`; `None` if the backlog does not hold all of them.
     pub(in crate::server) fn after(&self, offset: u64) -> Option<Bytes> {
         let mut skip = self.reaches(offset).then(|| offset - self.start)? as usize;
         let mut bytes = BytesMut::with_capacity((self.end - offset) as usize);
@@ -121,8 +120,8 @@ impl Backlog {
     }
 }
 
-/// The commands of a part of the stream that begins after `offset`. Whoever counts wrong may ask
-/// for one that begins within a command: it gets nothing.
+/// Decodes the commands in `bytes`, the part of the stream after `offset`. Returns nothing if it
+/// starts inside a command, as with a miscounted offset.
 pub(in crate::server) fn entries(bytes: Bytes, offset: u64) -> Vec<Entry> {
     let (mut rest, mut entries) = (BytesMut::from(bytes), Vec::new());
     let end = offset + rest.len() as u64;
@@ -134,14 +133,13 @@ pub(in crate::server) fn entries(bytes: Bytes, offset: u64) -> Vec<Entry> {
     entries
 }
 
-/// How many bytes a block holds that is made for so many.
+/// Returns the capacity of a new block allocated for `wanted` bytes.
 pub(in crate::server) fn block_bytes(wanted: u64, bytes_max: u64) -> u64 {
     let most = (bytes_max / 16).max(BLOCK_BYTES_MIN);
     allocated(wanted.clamp(BLOCK_BYTES_MIN, most) + BLOCK_HEAD_BYTES) - BLOCK_HEAD_BYTES
 }
 
-/// What the allocator gives to whoever wants so many bytes, 16 KiB or more: there are four sizes
-/// for each power of two (jemalloc, which Redis is built with).
+/// Rounds a size of 16 KiB or more up to its jemalloc size class; there are four per power of two.
 pub(in crate::server) fn allocated(bytes: u64) -> u64 {
     let step = bytes.next_power_of_two() / 8;
     bytes.next_multiple_of(step)
@@ -151,7 +149,7 @@ pub(in crate::server) fn allocated(bytes: u64) -> u64 {
 mod tests {
     use super::*;
 
-    /// `SET k` and a value of so many bytes, after an offset.
+    /// Builds the stream entry after `offset` for `SET k` with a value of `value_bytes` bytes.
     fn set(offset: u64, value_bytes: usize) -> Entry {
         let value = Bytes::from(vec![b'x'; value_bytes]);
         let args = [Bytes::from_static(b"SET"), Bytes::from_static(b"k"), value];

@@ -1,18 +1,18 @@
-//! Replicas and tools that are no simulated nodes: SYNC, PSYNC and REPLCONF of a client.
+//! SYNC, PSYNC and REPLCONF over RESP, for replicas and tools that are not simulated nodes.
 //!
-//! The problem: nodes hand each other snapshots and streams as values, but a real server, or
-//! `redis-cli --rdb`, speaks bytes. The idea: such a client becomes a replica like any other, and
-//! what it is told is put into bytes on its way out; what it says are calls.
+//! The problem: simulated nodes exchange snapshots and streams as typed values, but a real server
+//! or `redis-cli --rdb` needs bytes. The idea: such a client becomes an ordinary replica; messages
+//! to it are encoded on the way out, and its input is parsed as commands.
 //!
 //! The rule (Redis 7.0, `replication.c: syncCommand, replconfCommand,
-//! replicationSetupSlaveForFullResync, sendBulkToSlave, rdbPipeReadHandler`): before it asks, a
-//! client may say on which port it listens, that it reads a snapshot up to a mark (`capa eof`),
-//! that a history may go on under another id (`capa psync2`), or that it wants nothing but the
-//! snapshot, or of that nothing but the functions (`rdb-filter-only`).
-//! Who knows the mark waits for `repl-diskless-sync-delay`, anybody else does not. SYNC is answered
-//! with the snapshot alone; it is never acknowledged, and nobody misses that.
+//! replicationSetupSlaveForFullResync, sendBulkToSlave, rdbPipeReadHandler`): before PSYNC, a
+//! client may announce its listening port, that it can read a snapshot up to an EOF mark
+//! (`capa eof`), that it accepts a changed replication ID (`capa psync2`), or that it wants only
+//! the snapshot, or only its functions (`rdb-filter-only`). Only clients with `capa eof` wait for
+//! `repl-diskless-sync-delay`. SYNC is answered with the bare snapshot; such a replica never
+//! acknowledges and is not timed out for it.
 //!
-//! How we differ: the snapshot is made and sent in no time.
+//! How we differ: creating and sending the snapshot takes no time.
 
 use bytes::Bytes;
 
@@ -24,10 +24,10 @@ use crate::server::commands::{ADMIN, ADMIN_WITH_DATA, CONNECTED, Done, Run, Serv
 use crate::server::connection::Answer;
 use crate::words::ConnId;
 
-/// What a client said of itself with REPLCONF.
+/// The options that a client announced with REPLCONF, and the sync command it used.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::server) struct Introduction {
-    /// Where it listens; 0 if it did not say.
+    /// The announced listening port; 0 if there is none.
     pub port: u16,
     pub end: End,
     pub resumes: Resumes,
@@ -36,27 +36,27 @@ pub(in crate::server) struct Introduction {
     pub asked: Asked,
 }
 
-/// How a client finds the end of a snapshot.
+/// How the end of a snapshot is framed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::server) enum End {
-    /// It is told how long it is.
+    /// The snapshot is prefixed with its length.
     #[default]
     Counted,
-    /// A mark, which it is told before, stands behind it.
+    /// The snapshot is followed by an EOF mark that is announced before it (`capa eof`).
     Marked,
 }
 
-/// What a client understands when a history goes on.
+/// The form of the `+CONTINUE` reply that a client understands.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::server) enum Resumes {
-    /// That it does.
+    /// `+CONTINUE` alone.
     #[default]
     Unnamed,
-    /// Under which id it does (`capa psync2`).
+    /// `+CONTINUE` with the replication ID (`capa psync2`).
     Named,
 }
 
-/// What a client wants.
+/// Whether a client wants the stream or only the snapshot (`rdb-only`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::server) enum Wants {
     #[default]
@@ -64,7 +64,7 @@ pub(in crate::server) enum Wants {
     SnapshotOnly,
 }
 
-/// What is in the snapshot.
+/// The contents of the snapshot (`rdb-filter-only`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::server) enum Content {
     #[default]
@@ -73,7 +73,7 @@ pub(in crate::server) enum Content {
     Nothing,
 }
 
-/// With which command a client asked for the stream.
+/// The command with which a client requested the stream.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::server) enum Asked {
     #[default]
@@ -160,7 +160,7 @@ fn replconf(server: &mut Server, conn: ConnId, args: &[Bytes]) -> Done {
 }
 
 impl Introduction {
-    /// Reads an option of REPLCONF; the error is the reply.
+    /// Applies one REPLCONF option. `Err` is the error reply.
     fn read(&mut self, option: &[u8], value: &[u8]) -> Result<(), Reply> {
         match option {
             b"listening-port" => self.port = data::integer_argument(value)? as u16,
@@ -195,8 +195,8 @@ impl Introduction {
         Ok(())
     }
 
-    /// A part of the stream in bytes, but for the snapshot and for commands, which are bytes
-    /// already; nothing of what is only said between nodes.
+    /// Encodes a replication message for this client. Empty for snapshots and commands, which are
+    /// encoded elsewhere, and for messages used only between simulated nodes.
     pub(in crate::server) fn encode(self, part: &Part) -> Bytes {
         match part {
             Part::FullResync { .. } if self.asked == Asked::Sync => Bytes::new(),

@@ -1,19 +1,17 @@
 //! Replication: the stream of writes from a master to its replicas.
 //!
-//! The rule (Redis 7.0, `replication.c`): a *replication id* names a history of writes, an *offset*
-//! counts its bytes. A master keeps the last part of the stream in a backlog. A replica that asks
-//! for a history which the master knows, from an offset which the backlog still has, is served from
-//! there (partial resync); any other gets a snapshot first (full resync). A promoted replica begins
-//! a new history, but remembers the old id up to its own offset, so that its former fellows need no
-//! snapshot.
+//! The rule (Redis 7.0, `replication.c`): a *replication ID* names a history of writes, and an
+//! *offset* counts its bytes. A master keeps the tail of the stream in a backlog. A replica that
+//! requests a history the master knows, from an offset still in the backlog, is served from there
+//! (partial resync); any other replica gets a snapshot first (full resync). A promoted replica
+//! starts a new history but remembers the old ID up to its own offset, so that the other replicas
+//! of its former master need no snapshot.
 //!
-//! What is done with it stands beside the server: `follow_master` is the replica's side,
-//! `feed_replicas` the master's. Here is what each side knows: `source` is the master of a replica,
-//! `attached` a replica of a master, `acks` how far the replicas are; `introduction` is about
-//! replicas that are no simulated nodes. What differs from the real server: the snapshot is handed
-//! over whole, in no time of its own.
+//! This module holds the state of both sides: a replica's link to its master, and a master's
+//! replicas and their acknowledgments. The protocol itself is in methods of `Server`. How we
+//! differ: the snapshot is transferred as one message and adds no time of its own.
 //!
-//! Without a cluster, `own_role` (REPLICAOF) and `swap_roles` (FAILOVER) say who follows whom.
+//! Without a cluster, REPLICAOF and FAILOVER assign the roles.
 
 pub(in crate::server) mod acks;
 pub(in crate::server) mod attached;
@@ -35,22 +33,24 @@ use crate::port::notice::ReplicaState;
 use crate::port::stream::ReplId;
 use crate::words::{Addr, ConnId, Dice, NodeId, Time};
 
-/// What a node knows of its own stream of writes, as master and as replica.
+/// The replication state of a node, as master and as replica.
 #[derive(Clone, Debug)]
 pub struct Replication {
     pub(in crate::server) replid: ReplId,
-    /// The history before this one, and the first offset that does not belong to it.
+    /// The previous replication ID and the first offset that does not belong to it (`replid2`,
+    /// `second_replid_offset`).
     pub(in crate::server) previous: Option<(ReplId, u64)>,
-    /// The end of the stream as it was sent, or processed, even if the replica's copy is not whole.
+    /// The offset of the end of the stream as sent or processed, even if a replica's dataset is
+    /// incomplete.
     pub(in crate::server) offset: u64,
     pub(in crate::server) backlog: Option<Backlog>,
     pub(in crate::server) replicas: Vec<Replica>,
     pub(in crate::server) source: Option<Source>,
-    /// The master as a client, also while its link is down.
+    /// The client state of the master, which is kept while the link is down.
     pub(in crate::server) master_client: Option<MasterClient>,
-    /// Whether the stream selected its database since the last snapshot.
+    /// Whether SELECT has been written to the stream since the last snapshot.
     pub(in crate::server) selected: Selected,
-    /// Since when a master has no replica, in seconds of the node's clock.
+    /// The time since which a master has had no replica, in seconds on the node's clock.
     pub(in crate::server) alone_since_s: u64,
     pub(in crate::server) acks: Acks,
 }
@@ -61,7 +61,7 @@ pub(in crate::server) enum Selected {
     No,
 }
 
-/// A replica as INFO lists it.
+/// A replica's entry in INFO replication.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::server) struct Attached {
     pub addr: Addr,
@@ -70,17 +70,23 @@ pub(in crate::server) struct Attached {
     pub lag_s: u64,
 }
 
-/// The words by which ROLE names the state of a replica's link.
+/// The state of a replica's link to its master, as reported by ROLE.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LinkPhase {
+    /// There is no connection; the replica must connect.
     Connect,
+    /// The TCP connection is being established.
     Connecting,
+    /// The replica is exchanging PING, AUTH, REPLCONF and PSYNC with the master.
     Handshake,
+    /// The replica is receiving the snapshot of a full resync.
     Sync,
+    /// The replica is receiving the replication stream.
     Connected,
 }
 
 impl LinkPhase {
+    /// Returns the name that ROLE reports for this state.
     pub const fn name(self) -> &'static str {
         match self {
             LinkPhase::Connect => "connect",
@@ -108,8 +114,8 @@ impl Replication {
         }
     }
 
-    /// Goes on from what a snapshot says of its place in a history: a replica offers it to its
-    /// master, a master keeps it as the one before its own (`server.c: loadDataFromDisk`).
+    /// Restores the replication ID and offset from a snapshot. A replica offers them to its master;
+    /// a master keeps the ID as its previous one (`server.c: loadDataFromDisk`).
     pub(in crate::server) fn recall(
         &mut self,
         (id, offset): (ReplId, u64),
@@ -125,19 +131,20 @@ impl Replication {
         }
     }
 
-    /// How many replicas have acknowledged everything, of how many.
+    /// Returns the number of replicas that have acknowledged the whole stream, and the total
+    /// number.
     pub(in crate::server) fn ready_to_close(&self) -> (u64, u64) {
         let all = self.replicas.iter().filter(|replica| replica.is_attached()).count();
         (self.acked_by(self.offset) as u64, all as u64)
     }
 
-    /// The id of the history that this node's data belongs to.
+    /// Returns the replication ID of this node's dataset.
     pub fn id(&self) -> ReplId {
         self.replid
     }
 
-    /// The bytes of the stream sent (as master) or processed (as replica); 0 for a replica that
-    /// never got any (`replicationGetSlaveOffset`).
+    /// Returns the replication offset: bytes sent as master, or processed as replica. 0 for a
+    /// replica that has never synchronized (`replicationGetSlaveOffset`).
     pub fn offset(&self) -> u64 {
         match &self.source {
             Some(source) if !source.resumable() => 0,
@@ -145,30 +152,30 @@ impl Replication {
         }
     }
 
-    /// Where the link to this node's master stands; `None` if it follows nobody.
+    /// Returns the state of the link to the master; `None` if this node is not replicating.
     pub fn link_phase(&self) -> Option<LinkPhase> {
         self.source.as_ref().map(|source| source.phase)
     }
 
-    /// Whether this node follows its master's stream right now.
+    /// Whether this node is currently receiving its master's stream.
     pub fn is_connected(&self) -> bool {
         self.link_phase() == Some(LinkPhase::Connected)
     }
 
-    /// The link to the master whose stream this node follows.
+    /// Returns the connection to this node's master, if one is open.
     pub fn source_link(&self) -> Option<ConnId> {
         self.source.as_ref()?.conn
     }
 
-    /// How old a replica's data is at most, in ms: whole seconds since its master last spoke on the
-    /// link, or since the link broke. A replica that never had a link, or that does not know where
-    /// its master is, has data as old as time.
+    /// Returns the maximum age of a replica's data in ms, in whole seconds since the last input
+    /// from the master or since the link broke. Without a master, or if the link was never up, the
+    /// age counts from the Unix epoch.
     pub fn data_age_ms(&self, now: Time) -> u64 {
         let since = |source: &Source| source.silence_s(now.seconds());
         self.source.as_ref().map_or(now.seconds(), since) * 1_000
     }
 
-    /// How many online replicas acknowledged something in the last `lag_s` seconds
+    /// Returns the number of online replicas that acknowledged within the last `lag_s` seconds
     /// (`refreshGoodSlavesCount`).
     pub(in crate::server) fn good_replicas(&self, now: Time, lag_s: u64) -> u64 {
         let good =
@@ -176,12 +183,13 @@ impl Replication {
         self.replicas.iter().filter(good).count() as u64
     }
 
-    /// Its first byte and how many there are, if there is a backlog.
+    /// Returns the backlog's first byte offset and length; `None` without a backlog.
     pub(in crate::server) fn backlog_span(&self) -> Option<(u64, u64)> {
         self.backlog.as_ref().map(Backlog::span)
     }
 
-    /// Follows `repl-backlog-size`, which is not less than it may be (`resizeReplicationBacklog`).
+    /// Raises `bytes_max` to the minimum of `repl-backlog-size` and trims the backlog to it
+    /// (`resizeReplicationBacklog`).
     pub(in crate::server) fn resize_backlog(&mut self, bytes_max: &mut u64) {
         *bytes_max = (*bytes_max).max(backlog::BYTES_MIN);
         if let Some(backlog) = &mut self.backlog {
@@ -189,18 +197,18 @@ impl Replication {
         }
     }
 
-    /// The master as a client, and its connection, if the stream flows.
+    /// Returns the master's connection and client state while the link is up.
     pub(in crate::server) fn master_client(&self) -> Option<(ConnId, &MasterClient)> {
         let conn = self.source_link().filter(|_| self.is_connected())?;
         Some((conn, self.master_client.as_ref()?))
     }
 
-    /// Every replica that has asked for the stream.
+    /// Iterates over the INFO entries of the replicas that have requested the stream.
     pub(in crate::server) fn attached(&self, now_s: u64) -> impl Iterator<Item = Attached> + '_ {
         self.replicas.iter().filter_map(move |replica| replica.attached(now_s))
     }
 
-    /// Whether this connection is that of a replica.
+    /// Whether `conn` belongs to a replica.
     pub(in crate::server) fn has_replica(&self, conn: ConnId) -> bool {
         self.replicas.iter().any(|replica| replica.conn == conn)
     }

@@ -1,9 +1,9 @@
-//! REPLICAOF: the role of a server without a cluster.
+//! REPLICAOF on a standalone server.
 //!
-//! The rule (Redis 7.0, `replication.c: replicaofCommand`): the server follows the address that it
-//! is given, whoever listens there. The address is a setting, so it survives a restart only after
-//! CONFIG REWRITE. A replica that starts again continues its history only if a snapshot names it.
-//! How we differ: a host is an IPv4 address or `localhost`.
+//! The rule (Redis 7.0, `replication.c: replicaofCommand`): the server replicates from the given
+//! address, whichever node listens there. The address is a setting, so it survives a restart only
+//! after CONFIG REWRITE. A restarted replica can resume its history only if a snapshot records it.
+//! How we differ: a host must be an IPv4 address or `localhost`.
 
 use std::net::Ipv4Addr;
 
@@ -16,7 +16,7 @@ use crate::port::notice::Notice;
 use crate::server::Server;
 use crate::words::{Addr, ConnId, NodeId};
 
-/// REPLICAOF at a server without a cluster; the error is the reply.
+/// Executes REPLICAOF on a standalone server. `Err` is the error reply.
 pub(in crate::server) fn command(
     server: &mut Server,
     conn: ConnId,
@@ -61,7 +61,7 @@ fn wanted_master(server: &Server, conn: ConnId, args: &[Bytes]) -> Result<Option
     Ok(Some(Addr::of(ip, port)))
 }
 
-/// A process that has just started turns to the master in its configuration file.
+/// Connects a newly started server to the master named in its configuration file, if any.
 pub(in crate::server) fn resume_role(server: &mut Server) {
     let Some(master) = server.config.replica_of else { return };
     let has_history = server.replication.backlog.is_some();

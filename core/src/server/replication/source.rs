@@ -1,11 +1,11 @@
-//! The master that a replica follows: the link to it, and how far the talk has come.
+//! A replica's link to its master, with the handshake state.
 
 use bytes::Bytes;
 
 use super::LinkPhase;
 use crate::words::{Addr, ConnId, NodeId};
 
-/// The master that a node follows.
+/// The state of a replica's link to its master.
 #[derive(Clone, Debug)]
 pub(in crate::server) struct Source {
     pub(in crate::server) of: NodeId,
@@ -16,22 +16,23 @@ pub(in crate::server) struct Source {
     pub(in crate::server) history: History,
     pub(in crate::server) last_io_s: u64,
     pub(in crate::server) down_since_s: u64,
-    /// When the master last refused the stream, if nothing came of the link since.
+    /// The second in which the master last denied the handshake; cleared when the link closes or
+    /// comes up.
     pub(in crate::server) locked_out_s: Option<u64>,
 }
 
-/// The master as a client of this node, which sends it commands. It keeps its number as long as the
-/// stream goes on (`replicationCreateMasterClient, replicationResurrectCachedMaster`).
+/// The client entry that represents the master on a replica. It keeps its ID across partial resyncs
+/// (`replicationCreateMasterClient, replicationResurrectCachedMaster`).
 #[derive(Clone, Debug)]
 pub(in crate::server) struct MasterClient {
     pub id: u64,
-    /// When its stream began, in seconds.
+    /// The time at which the stream started, in Unix seconds.
     pub since_s: u64,
     /// The name of the last command of the stream; empty if there was none.
     pub last_command: Bytes,
 }
 
-/// The answer of the master that comes next, in the handshake.
+/// The next reply expected from the master during the handshake.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::server) enum Answer {
     Pong,
@@ -41,7 +42,8 @@ pub(in crate::server) enum Answer {
     Sync,
 }
 
-/// Whether a replica has data of which it knows the place in a history.
+/// Whether a replica knows the replication ID and offset of its data, and so can try a partial
+/// resync.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::server) enum History {
     None,
@@ -53,7 +55,7 @@ impl Source {
         self.history == History::Known
     }
 
-    /// Since when the link is down, if it ever was up.
+    /// Returns the seconds since the link went down; `None` if it was never up.
     pub(in crate::server) fn down_s(&self, now_s: u64) -> Option<u64> {
         (self.down_since_s > 0).then(|| now_s.saturating_sub(self.down_since_s))
     }

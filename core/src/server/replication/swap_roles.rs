@@ -1,13 +1,13 @@
-//! FAILOVER: a master without a cluster and one of its replicas swap their roles.
+//! The FAILOVER command: a standalone master swaps roles with one of its replicas.
 //!
 //! The rule (Redis 7.0, `replication.c: failoverCommand, updateFailoverStatus, abortFailover,
 //! syncCommand`):
-//! 1. The master holds writes back until a replica has acknowledged the whole stream. After TIMEOUT
-//!    it gives up, or with FORCE it continues without the acknowledgement.
-//! 2. It becomes a replica of this replica, and asks for the stream with the word FAILOVER.
-//! 3. A replica that is asked like this, about its own history, becomes a master.
-//! 4. With the answer, the writes that waited run, and get READONLY. If the replica refuses, or
-//!    after FAILOVER ABORT, the old master is a master again.
+//! 1. The master pauses writes until a replica has acknowledged the whole stream. After TIMEOUT it
+//!    aborts or, with FORCE, continues without the acknowledgment.
+//! 2. It becomes a replica of that replica and sends PSYNC with the FAILOVER option.
+//! 3. A replica that receives such a PSYNC for its own replication ID becomes a master.
+//! 4. Once the reply arrives, the postponed writes run and get READONLY. If the replica rejects the
+//!    request, or after FAILOVER ABORT, the old master becomes a master again.
 
 use bytes::Bytes;
 
@@ -21,10 +21,10 @@ use crate::server::Server;
 use crate::server::pause::{Kind, Purpose};
 use crate::words::{Addr, ConnId};
 
-/// A swap that is under way.
+/// A FAILOVER in progress.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::server) struct Swap {
-    /// Any replica will do if none is named.
+    /// The target replica; `None` accepts any replica.
     with: Option<Addr>,
     until_ms: Option<u64>,
     is_forced: bool,
@@ -38,7 +38,7 @@ struct Wish<'a> {
     is_forced: bool,
 }
 
-/// FAILOVER at a server without a cluster; the error is the reply.
+/// Executes FAILOVER on a standalone server. `Err` is the error reply.
 pub(in crate::server) fn command(
     server: &mut Server,
     conn: ConnId,
@@ -114,7 +114,7 @@ impl Swap {
     }
 }
 
-/// `master_failover_state` in INFO.
+/// Returns the `master_failover_state` field of INFO.
 pub(in crate::server) fn swap_state(server: &Server) -> &'static str {
     match server.swap.as_ref() {
         None => "no-failover",
@@ -123,7 +123,7 @@ pub(in crate::server) fn swap_state(server: &Server) -> &'static str {
     }
 }
 
-/// Rules 1 and 2.
+/// Demotes the master once the target has caught up, or handles the timeout (rules 1 and 2).
 pub(in crate::server) fn advance_swap(server: &mut Server) {
     let Some(swap) = server.swap else { return };
     if server.is_replica() {
@@ -150,12 +150,12 @@ pub(in crate::server) fn advance_swap(server: &mut Server) {
     server.out.end(scope);
 }
 
-/// Rule 3; whether this server has become a master.
+/// Handles PSYNC FAILOVER (rule 3). Returns whether this server became a master.
 pub(in crate::server) fn accept_swap(server: &mut Server, conn: ConnId, replid: ReplId) -> bool {
     server.log(Notice::SwapAsked { replid });
     let accepts = server.config.replica_of.is_some() && replid == server.replication.replid;
     if accepts {
-        // Its replicas are dropped, but the one that asks is none of them yet.
+        // Promotion drops all replicas, but the requesting connection must stay.
         let asks = |replica: &mut Replica| replica.conn == conn;
         let asker = server.replication.replicas.extract_if(.., asks).next();
         let by = server.line_of(conn);

@@ -1,15 +1,15 @@
-//! A script that does not end.
+//! Busy scripts: scripts that do not terminate, and SCRIPT KILL.
 //!
 //! The rule (Redis 7.0, `script.c: scriptInterrupt, scriptKill`, `server.c: processCommand`):
-//! 1. While a script runs, nobody else is served. After `busy-reply-threshold` the server reads
-//!    again what clients say, and answers BUSY to all that does not help to end the script.
-//! 2. SCRIPT KILL ends a script, and FUNCTION KILL a function. If it has written something, only
-//!    SHUTDOWN NOSAVE is left, for nobody shall see half of its writes.
-//! 3. Meanwhile the server has no timer: it answers other nodes, but asks them nothing.
+//! 1. While a script runs, no other client is served. After `busy-reply-threshold` the server reads
+//!    commands again, and replies BUSY to all that are not allowed during a busy script.
+//! 2. SCRIPT KILL ends a script, and FUNCTION KILL a function. Once it has written, only SHUTDOWN
+//!    NOSAVE can end it, so that no partial writes become visible.
+//! 3. The cron does not run meanwhile: the server replies to other nodes but initiates nothing.
 //!
-//! How we differ: a script takes no time; one that takes more steps than `lua/limit` allows is
-//! taken for one that never ends. What it wrote is in memory, and replicas never hear of it. A
-//! replica still follows its master.
+//! How we differ: a script takes no time; one that exceeds the instruction limit is treated as
+//! non-terminating. Its writes stay in memory and are never propagated. A replica keeps applying
+//! its master's stream.
 
 use bytes::Bytes;
 
@@ -25,21 +25,21 @@ use crate::server::connection::Answer;
 use crate::server::mode::Mode;
 use crate::words::{ConnId, Span, Time};
 
-/// What the server is busy with.
+/// The script or function that is blocking the server.
 #[derive(Clone, Debug)]
 pub(in crate::server) struct Busy {
     kind: Kind,
     conn: ConnId,
-    /// The call that runs it, and the name of the function.
+    /// The command that started the script. `name` is the function name or the script's SHA1.
     call: Call,
     name: Bytes,
     since: Time,
     wrote: Wrote,
-    /// What the client hears when somebody ends it.
+    /// The error that the calling client gets when the script is killed.
     killed: Reply,
 }
 
-/// What a call runs.
+/// Whether a command runs an EVAL script or a library function.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::server) enum Kind {
     Script,
@@ -47,7 +47,7 @@ pub(in crate::server) enum Kind {
 }
 
 impl Kind {
-    /// The reply to whoever wants something else, or the end of the other kind.
+    /// Returns the BUSY error, which names the kill command for this kind.
     fn refusal(self) -> Reply {
         let kill = match self {
             Kind::Script => "SCRIPT KILL",
@@ -59,7 +59,7 @@ impl Kind {
     }
 }
 
-/// A script has not ended (rule 1).
+/// Puts the server into the busy state for a script that did not terminate (rule 1).
 pub(super) fn stay_busy(
     server: &mut Server,
     order: &Order<'_>,
@@ -83,12 +83,12 @@ pub(super) fn stay_busy(
 }
 
 impl Scripts {
-    /// Whether one keeps the server from all else.
+    /// Whether a busy script is blocking the server.
     pub(in crate::server) fn are_busy(&self) -> bool {
         self.busy.is_some()
     }
 
-    /// The reply to calls that do not help to end the script that runs, if one does.
+    /// Returns the BUSY error if a script is busy.
     pub(in crate::server) fn refusal(&self) -> Option<Reply> {
         self.busy.as_ref().map(|busy| busy.kind.refusal())
     }
@@ -118,7 +118,7 @@ pub(in crate::server) fn kill(server: &mut Server, mode: &mut dyn Mode, kind: Ki
     Ok(Reply::ok().into())
 }
 
-/// What FUNCTION STATS says of the function that runs.
+/// Returns the `running_script` field of FUNCTION STATS.
 pub(in crate::server) fn running(server: &Server) -> Result<Reply, Reply> {
     let Some(busy) = server.scripts.busy.as_deref() else { return Ok(Reply::Null) };
     if busy.kind == Kind::Script {

@@ -1,8 +1,9 @@
-//! EVAL and its kin, and SCRIPT.
+//! EVAL, EVALSHA, their read-only variants, and SCRIPT.
 //!
 //! The rule (Redis 7.0, `eval.c: evalGenericCommand, scriptCommand`, `script.c:
-//! scriptPrepareForRun`): a script is known by the digest of its text from its first run on. One
-//! that says what it may do is refused at once where it may not do that; another one when it tries.
+//! scriptPrepareForRun`): a script is cached under its SHA1 from its first run. A script with
+//! shebang flags is rejected up front if the server's state does not permit them; any other script
+//! fails at the offending command.
 //!
 //! How we differ: there is no debugger.
 
@@ -25,7 +26,7 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'st
     Spec { name, arity, usage, summary, ..COMMON }
 }
 
-/// What runs a script has in common.
+/// The flags shared by all commands that run a script.
 pub(in crate::server) const RUNS: Flags = Flags::NOSCRIPT
     .with(Flags::SKIP_MONITOR)
     .with(Flags::NO_MANDATORY_KEYS)
@@ -41,13 +42,13 @@ const READS: KeyUse = KeyUse {
     note: Some("We cannot tell how the keys will be used so we assume the worst, RO and ACCESS"),
 };
 
-/// A command that runs a script, which may write.
+/// Completes the spec of a command that runs a script and may write.
 pub(super) const fn runs(spec: Spec) -> Spec {
     const RULES: &[KeyRule] = &[KeyRule::counted(2, CHANGES)];
     Spec { flags: RUNS.with(Flags::MAY_REPLICATE), rules: RULES, ..spec }
 }
 
-/// The same, of one that may not.
+/// Completes the spec of a command that runs a read-only script.
 pub(super) const fn runs_reading(spec: Spec) -> Spec {
     const RULES: &[KeyRule] = &[KeyRule::counted(2, READS)];
     Spec { flags: RUNS.with(Flags::READONLY), since: "7.0.0", rules: RULES, ..spec }
@@ -182,7 +183,7 @@ fn known(
 
 const DIGEST_LEN: usize = 40;
 
-/// The keys among the arguments, and what follows them.
+/// Splits the arguments after `numkeys` into keys and other arguments. `Err` is the error reply.
 pub(super) fn keys(args: &[Bytes]) -> Result<(&[Bytes], &[Bytes]), Reply> {
     let (rest, error) = (&args[3..], |text: &str| Err(Reply::error(text)));
     match data::integer_argument(&args[2])? {
@@ -194,7 +195,7 @@ pub(super) fn keys(args: &[Bytes]) -> Result<(&[Bytes], &[Bytes]), Reply> {
     }
 }
 
-/// Runs a script that the server knows.
+/// Runs a script that is in the script cache.
 fn run(
     server: &mut Server,
     mode: &mut dyn Mode,
@@ -210,7 +211,7 @@ fn run(
     start(server, mode, &order, script.abilities, |run| lua::eval(run, &task))
 }
 
-/// What a command may do that runs this script.
+/// Returns the command flags, adjusted for the declared flags of the script or function it runs.
 pub(super) fn flags(server: &Server, call: &Asked<'_>, flags: Flags) -> Flags {
     let Some(text) = call.args.get(1) else { return flags };
     let abilities = match call.spec.name {

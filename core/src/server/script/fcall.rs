@@ -1,7 +1,7 @@
-//! FCALL: a function of a library is called.
+//! FCALL and FCALL_RO: calls to library functions.
 //!
-//! The rule (Redis 7.0, `functions.c: fcallCommandGeneric`): as EVAL, but the function must be
-//! known and always says what it may do.
+//! The rule (Redis 7.0, `functions.c: fcallCommandGeneric`): like EVAL, but the function must
+//! already be loaded and always has declared flags.
 
 use bytes::Bytes;
 

@@ -1,8 +1,8 @@
-//! Libraries of functions: how they are made from texts, and joined.
+//! Function libraries: loading them from source and merging restored ones.
 //!
 //! The rule (Redis 7.0, `functions.c: functionExtractLibMetaData, functionsCreateWithLibraryCtx,
-//! libraryJoin`): the first line of a library says its language and its name. No two functions of a
-//! server have the same name. If something is wrong, all stays as it was.
+//! libraryJoin`): the first line of a library gives its engine and name. Function names are unique
+//! per server. On any error nothing changes.
 
 use bytes::Bytes;
 
@@ -10,14 +10,14 @@ use super::lua::{self, WRONG_NAME, is_name};
 use crate::data::{Libraries, Library, codes_of};
 use crate::words::split_bytes;
 
-/// What becomes of a library whose name is taken.
+/// The policy for a library whose name already exists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::server) enum Taken {
     Refused,
     Replaced,
 }
 
-/// Adds a library; its name.
+/// Compiles and adds a library. Returns its name.
 pub(in crate::server) fn load(
     libraries: &mut Libraries,
     code: &Bytes,
@@ -40,7 +40,7 @@ fn function_exists(name: &[u8]) -> String {
     format!("Function {} already exists", String::from_utf8_lossy(name))
 }
 
-/// The name of a library, and its text after the first line.
+/// Parses a library's shebang line. Returns the library name and the rest of the code.
 pub(super) fn metadata(code: &[u8]) -> Result<(Bytes, &[u8]), String> {
     const INVALID: &str = "Invalid library metadata";
     if !code.starts_with(b"#!") {
@@ -72,7 +72,7 @@ pub(super) fn metadata(code: &[u8]) -> Result<(Bytes, &[u8]), String> {
     Ok((name, text))
 }
 
-/// Adds the libraries of a payload to others, or replaces those if there are none.
+/// Merges the libraries of a FUNCTION DUMP payload into `libraries`, all or nothing.
 pub(in crate::server) fn restore(
     libraries: &mut Libraries,
     payload: &[u8],

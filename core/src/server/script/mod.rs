@@ -1,4 +1,4 @@
-//! Scripts that a server runs.
+//! Server-side scripting: EVAL scripts and function libraries.
 //!
 //! | file | concern |
 //! |---|---|
@@ -26,7 +26,8 @@ use crate::data::{Flags, Group};
 use crate::server::Server;
 use crate::server::commands::Asked;
 
-/// What a call may do: if it runs a script that says what it may do, that.
+/// Returns the effective flags of a command. If it runs a script with declared flags, those are
+/// applied.
 pub(super) fn flags(server: &Server, call: &Asked<'_>) -> Flags {
     let flags = call.spec.flags;
     let runs = call.spec.group == Group::Scripting && flags.contains(eval::RUNS);

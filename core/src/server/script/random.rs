@@ -1,15 +1,15 @@
-//! The numbers of `math.random`.
+//! The generator behind `math.random`.
 //!
-//! The rule (Redis 7.0, `rand.c: redisLrand48, redisSrand48`): 48 bits that are multiplied and
-//! added to, as POSIX has it, so that a script draws the same numbers on every machine. A process
-//! begins with the same ones; what a script sets or draws, the next one goes on with.
+//! The rule (Redis 7.0, `rand.c: redisLrand48, redisSrand48`): the 48-bit linear congruential
+//! generator of POSIX, so that a script gets the same numbers on every machine. Every process
+//! starts with the same seed, and the state carries over from one script to the next.
 
-/// Where the sequence stands.
+/// The state of the `rand48` generator.
 #[derive(Clone, Debug)]
 pub(in crate::server) struct Random(u64);
 
 const BITS: u64 = (1 << 48) - 1;
-/// The lowest 16 bits of every beginning.
+/// The low 16 bits of the state after seeding.
 const LOWEST: u64 = 0x330e;
 
 impl Default for Random {
@@ -23,7 +23,7 @@ impl Random {
         self.0 = u64::from(seed as u32) << 16 | LOWEST;
     }
 
-    /// The next number, from 0 on and below 1.
+    /// Returns the next number in `[0, 1)`.
     pub fn draw(&mut self) -> f64 {
         self.0 = self.0.wrapping_mul(0x5_deec_e66d).wrapping_add(0xb) & BITS;
         let number = (self.0 >> 17) as i32;

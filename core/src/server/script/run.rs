@@ -1,16 +1,17 @@
-//! What a script may call, and what becomes of it.
+//! Checks and executes the commands that a script issues.
 //!
-//! The rule (Redis 7.0, `script.c: scriptCall`), in the order in which a call is checked:
-//! 1. Is there such a command, with so many arguments, and may a script call it?
-//! 2. A replica that lost its master serves nothing, if it is told so; and the client's user says
-//!    what its rules allow.
-//! 3. A read-only script writes nothing, and neither does a replica; a master that must have good
-//!    replicas has enough of them, and a server with a limit of memory has room. After its first
-//!    write a script is not stopped any more.
-//! 4. This node serves the keys, and they are in the slot of the script, if it said what it may do.
+//! The rule (Redis 7.0, `script.c: scriptCall`), in the order of the checks:
+//! 1. The command must exist, have the right arity, and be allowed in scripts.
+//! 2. A replica without a master link rejects it if `replica-serve-stale-data` is off, and the ACL
+//!    rules of the client's user must allow it.
+//! 3. A read-only script or a read-only replica may not write; a master must have
+//!    `min-replicas-to-write` good replicas; memory use must be within `maxmemory`. After its first
+//!    write, a script is no longer stopped by the server's state.
+//! 4. This node must serve the keys and, if the script has declared flags, they must be in the
+//!    script's slot.
 //!
-//! Then it runs as any call does, and never waits. All that a script changes goes to the replicas
-//! as one transaction.
+//! The command then runs like any other, but never blocks. All writes of a script are propagated as
+//! one transaction.
 //!
 //! How we differ: MIGRATE takes time, so a script cannot call it.
 
@@ -28,29 +29,29 @@ use crate::server::mode::Mode;
 use crate::server::{Server, acl};
 use crate::words::{ConnId, Slot, slot_of_key};
 
-/// Whether a script may change keys.
+/// Whether a script may write or is read-only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Rights {
     Write,
     Read,
 }
 
-/// A script that runs, for a client.
+/// The context of a running script (`scriptRunCtx`).
 pub(super) struct Run<'a> {
     pub server: &'a mut Server,
     pub mode: &'a mut dyn Mode,
     pub conn: ConnId,
     pub rights: Rights,
-    /// What it says that it may do.
+    /// The script's declared flags; `None` without a shebang.
     pub abilities: Option<Abilities>,
-    /// The slot of its keys, if it has any and keeps to one.
+    /// The hash slot of the script's keys, once one is known.
     pub slot: Option<Slot>,
     pub protocol: Protocol,
     pub told: Told,
     pub wrote: Wrote,
 }
 
-/// Whether a script has changed something, or tried to.
+/// Whether a script has issued a write command, even one that changed nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Wrote {
     Nothing,
@@ -58,7 +59,7 @@ pub(super) enum Wrote {
 }
 
 impl Run<'_> {
-    /// Rules 1 to 4.
+    /// Checks a command against rules 1 to 4. `Err` is the error message.
     fn check(&mut self, args: &[Bytes]) -> Result<Command, String> {
         let error = |text: &str| Err(text.to_owned());
         let found = commands::find(args, Some(&*self.mode));
@@ -107,13 +108,15 @@ impl Run<'_> {
         Ok(command)
     }
 
-    /// What the client's user lacks for a call.
+    /// Checks a command against the ACL rules of the client's user. Returns `None` if it is
+    /// allowed.
     fn lack(&self, spec: &Spec, args: &[Bytes]) -> Option<Lack> {
         let client = self.server.client(self.conn)?;
         acl::clients::lack_for_call(self.server, client, spec, args)
     }
 
-    /// Rule 4.
+    /// Checks that this node serves the command's keys and that they are in the script's slot (rule
+    /// 4).
     fn check_slot(&mut self, command: Command, args: &[Bytes]) -> Result<(), String> {
         let spec = command.spec();
         let asked = [Asked { spec, args }];
@@ -142,7 +145,8 @@ impl Run<'_> {
     }
 }
 
-/// The error of a call that would wait for entries of a stream; other calls answer at once.
+/// Returns the error for XREAD or XREADGROUP with BLOCK. Other blocking commands reply immediately
+/// in a script.
 fn waits(spec: &Spec, args: &[Bytes]) -> Option<Reply> {
     let is_word =
         |word: &str| args.iter().position(|arg| arg.eq_ignore_ascii_case(word.as_bytes()));

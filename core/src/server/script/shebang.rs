@@ -1,14 +1,14 @@
-//! The first line of a script, which may say in what it is written and what it may do.
+//! The shebang line of a script, which declares its engine and flags.
 //!
-//! The rule (Redis 7.0, `eval.c: evalExtractShebangFlags`):
-//! a script that begins with `#!lua` says what it may do; `flags=` lists it. One without such a
-//! line is judged by what it calls.
+//! The rule (Redis 7.0, `eval.c: evalExtractShebangFlags`): a script that starts with `#!lua`
+//! declares its behavior, with `flags=` listing the flags. A script without a shebang is checked
+//! command by command.
 
 use crate::data::Abilities;
 use crate::words::split_bytes;
 
-/// A script's first line, if it is one of these, and the rest of the text. The rest keeps the line
-/// break, so that the numbers of lines stay.
+/// Splits a script into its declared flags (`None` without a shebang) and its code. The code keeps
+/// the line break, so that line numbers are preserved.
 pub(in crate::server) fn read(body: &[u8]) -> Result<(Option<Abilities>, &[u8]), String> {
     if !body.starts_with(b"#!") {
         return Ok((None, body));

@@ -1,8 +1,8 @@
-//! Whether a script may run, and the run itself.
+//! Checks whether a script may start, and runs it.
 //!
-//! The rule (Redis 7.0, `script.c: scriptPrepareForRun`): a script that says what it may do is
-//! refused at once where it may not do that. Another one is stopped by its first call that may not
-//! be (`run`).
+//! The rule (Redis 7.0, `script.c: scriptPrepareForRun`): a script with declared flags is rejected
+//! up front if the server's state does not permit them. Any other script is stopped at its first
+//! forbidden command.
 
 use bytes::Bytes;
 
@@ -19,11 +19,11 @@ use crate::server::memory::evict::Room;
 use crate::server::mode::Mode;
 use crate::words::{ConnId, slot_of_key};
 
-/// Who wants what to run.
+/// A client's request to run a script or function.
 pub(super) struct Order<'a> {
     pub conn: ConnId,
     pub kind: Kind,
-    /// The function, or the digest of the script.
+    /// The function's name or the script's SHA1.
     pub name: &'a str,
     pub call: &'a [Bytes],
     pub rights: Rights,
@@ -67,7 +67,7 @@ fn refusal(server: &Server, rights: Rights, abilities: Option<Abilities>) -> Opt
     None
 }
 
-/// Runs a script, if it may run; the answer. `abilities` is what it says that it may do.
+/// Runs a script if the server's state permits it. `abilities` are its declared flags.
 pub(super) fn start(
     server: &mut Server,
     mode: &mut dyn Mode,

@@ -1,8 +1,8 @@
-//! The scripts that a server knows by their digests.
+//! The script cache and the other scripting state of a server.
 //!
 //! The rule (Redis 7.0, `eval.c: luaCreateFunction, scriptingReset`): a script that was loaded or
-//! run once is kept until SCRIPT FLUSH or a restart. Replicas are not told; they hear what a script
-//! changes.
+//! run is cached until SCRIPT FLUSH or a restart. Scripts are not propagated to replicas; only
+//! their effects are.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,21 +15,21 @@ use super::random::Random;
 use super::shebang;
 use crate::data::{self, Abilities, Reply};
 
-/// What a server keeps for its scripts.
+/// The scripting state of a server, including the script cache.
 #[derive(Clone, Debug, Default)]
 pub(in crate::server) struct Scripts {
     known: Arc<BTreeMap<Bytes, Script>>,
     pub(super) random: Random,
     pub(super) phase: Phase,
-    /// Whether scripts may call everything, as tests of Redis want it.
+    /// Whether `noscript` commands are denied. The Redis test suite turns this off with DEBUG.
     pub(in crate::server) denied: Denied,
-    /// Whether the error that the last script gave is in the statistics.
+    /// Whether the last script's error is already counted in the statistics.
     pub(super) counted: bool,
-    /// The script that does not end.
+    /// The busy script, if any.
     pub(super) busy: Option<Box<Busy>>,
 }
 
-/// What a script may not call.
+/// Which commands are denied to scripts: those flagged `noscript`, or none.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::server) enum Denied {
     #[default]
@@ -37,7 +37,7 @@ pub(in crate::server) enum Denied {
     Nothing,
 }
 
-/// Whether a script runs.
+/// Whether a script is running.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Phase {
     #[default]
@@ -48,17 +48,17 @@ pub(super) enum Phase {
 #[derive(Clone, Debug)]
 pub(super) struct Script {
     pub body: Bytes,
-    /// What it may do, if it says so.
+    /// The script's declared flags; `None` without a shebang.
     pub abilities: Option<Abilities>,
 }
 
 impl Scripts {
-    /// Whether what is called now is called by a script.
+    /// Whether a script is running, so that the current command comes from it.
     pub(in crate::server) fn runs(&self) -> bool {
         self.phase == Phase::Runs
     }
 
-    /// Whether the error of the script that just ran was counted when it happened.
+    /// Whether the last script's error was already counted when it was raised. Clears the flag.
     pub(in crate::server) fn take_counted(&mut self) -> bool {
         std::mem::take(&mut self.counted)
     }
@@ -75,7 +75,7 @@ impl Scripts {
         self.known.get(&Bytes::from(digest.to_ascii_lowercase()))
     }
 
-    /// Keeps a script; its digest. The error says why it is none.
+    /// Compiles and caches a script, and returns its SHA1. `Err` is the error reply.
     pub fn add(&mut self, body: &Bytes) -> Result<Bytes, Reply> {
         let digest = Bytes::from(data::sha1_hex(body));
         if self.known.contains_key(&digest) {
@@ -94,7 +94,7 @@ impl Scripts {
         self.known = Arc::default();
     }
 
-    /// How many there are, and how many bytes they have.
+    /// Returns the number of cached scripts and their total size in bytes.
     pub(in crate::server) fn size(&self) -> (u64, u64) {
         let bytes = self.known.iter().map(|(digest, script)| digest.len() + script.body.len());
         (self.known.len() as u64, bytes.sum::<usize>() as u64)

@@ -1,14 +1,15 @@
-//! Which clients fetched which keys (Redis 7.0, `tracking.c: trackingRememberKeys`).
+//! The tracking table: which clients have read which keys (Redis 7.0,
+//! `tracking.c: trackingRememberKeys`).
 //!
-//! Clients are known by their numbers. Who left stays in the table until its keys change: to look
-//! for them all would take long.
+//! Clients are stored by ID. A disconnected client stays in the table until its keys change,
+//! because finding all its entries would be slow.
 
 use bytes::Bytes;
 use imbl::OrdMap;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Fetched {
-    /// The numbers of the clients of a key are in order.
+    /// The sorted IDs of the clients that have read each key.
     clients: OrdMap<Bytes, Vec<u64>>,
     items: usize,
 }
@@ -18,12 +19,12 @@ impl Fetched {
         self.clients.is_empty()
     }
 
-    /// How many keys there are.
+    /// Returns the number of tracked keys.
     pub fn len(&self) -> usize {
         self.clients.len()
     }
 
-    /// How many pairs of a key and a client there are.
+    /// Returns the number of (key, client) pairs.
     pub fn items(&self) -> usize {
         self.items
     }
@@ -40,7 +41,7 @@ impl Fetched {
         }
     }
 
-    /// Forgets a key; who fetched it.
+    /// Removes a key and returns the IDs of the clients that have read it.
     pub fn take(&mut self, key: &[u8]) -> Vec<u64> {
         let clients = self.clients.remove(key).unwrap_or_default();
         self.items -= clients.len();

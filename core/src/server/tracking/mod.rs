@@ -1,25 +1,28 @@
-//! Client-side caching: clients keep values, and the server tells them which ones changed.
+//! Client-side caching (CLIENT TRACKING): the server sends invalidations for keys that clients have
+//! cached.
 //!
-//! The problem: a value that lies in the memory of a client needs no question any more, until
-//! somebody changes it. The idea: the server remembers who fetched which key, and tells each of
-//! them once. Or it remembers nothing, and tells of every key that begins as the client said
-//! (BCAST).
+//! The problem: a value cached by a client saves round trips only until the key changes. The idea:
+//! the server remembers which client read which key, and sends each one invalidation. Or it
+//! remembers nothing, and sends invalidations for all keys with the prefixes that the client
+//! registered (BCAST).
 //!
 //! The rule (Redis 7.0, `tracking.c`, `server.c: call, afterCommand, beforeSleep`):
-//! 1. Keys that a client fetched are remembered (`fetched`). When such a key changes, expires or is
-//!    evicted, or when too many keys are remembered, whoever fetched it is told, and it is
-//!    forgotten.
-//! 2. Keys with a prefix that somebody named gather (`prefixes`), and are told before the server
-//!    sleeps, one message for each prefix.
-//! 3. When all keys go at once, everybody is told so, with null in the place of the keys.
-//! 4. Who changes a key with a call of its own hears of it after the reply, or not at all (NOLOOP).
-//! 5. The news is a push in RESP3. A client of RESP2 names another one that hears it instead, as a
-//!    message of the channel `__redis__:invalidate`.
+//! 1. The keys that a client reads are stored in the tracking table. When such a key changes,
+//!    expires or is evicted, or when the table is full, its readers get an invalidation and the
+//!    entry is removed.
+//! 2. Changed keys with a registered prefix are collected, and sent before the event loop sleeps,
+//!    in one message per prefix.
+//! 3. A flush is sent to all tracking clients, with null in place of the keys.
+//! 4. A client that modifies a key itself gets the invalidation after its reply, or not at all
+//!    (NOLOOP).
+//! 5. In RESP3 an invalidation is a push. A RESP2 client redirects invalidations to another client,
+//!    which gets them as messages on the channel `__redis__:invalidate`.
 //!
-//! `tracker` is what one client wants, `news` tells it, `command` is CLIENT TRACKING and its kin.
+//! The submodules hold the per-client options, the tables, the invalidation logic and the CLIENT
+//! subcommands.
 //!
-//! How we differ: if too many keys are remembered, they go in their order, in Redis at random. The
-//! null of rule 3 is that of who hears it, in Redis that of who asked for it.
+//! How we differ: when the table is full, keys are removed in sorted order, in Redis at random. The
+//! null of rule 3 is encoded in the receiver's protocol, in Redis in that of the tracking client.
 
 pub(in crate::server) mod command;
 mod fetched;
@@ -44,29 +47,30 @@ pub(in crate::server) use news::{
     touch,
 };
 
-/// Who tracks keys, and which.
+/// The client-side caching state of a server.
 #[derive(Clone, Debug, Default)]
 pub(in crate::server) struct Tracking {
-    /// By the numbers of the clients.
+    /// The tracking clients, by client ID.
     trackers: BTreeMap<u64, Tracker>,
     fetched: Fetched,
     prefixes: Prefixes,
-    /// Whose call runs.
+    /// The client whose command is running.
     caller: Option<ConnId>,
-    /// Who is told of what after the reply; `None` is all keys.
+    /// The invalidations to send after the current reply, as `(client ID, key)`; `None` means all
+    /// keys.
     pending: Vec<(u64, Option<Bytes>)>,
-    /// How many of the keys that are touched next were found expired, and changed by nobody.
+    /// How many of the next touched keys expired, rather than being modified by a client.
     expired: u64,
-    /// Whether the keys that are touched next went all at once, and everybody was told.
+    /// Whether the next touched keys belong to a flush, whose invalidation has already been sent.
     flushed: bool,
-    /// Whether the call that runs has read keys.
+    /// Whether the running command has read keys.
     reads: bool,
-    /// How often in a row there were more keys than allowed.
+    /// The number of consecutive times that the table stayed above `tracking-table-max-keys`.
     excesses: u64,
 }
 
 impl Tracking {
-    /// Whether anything is to be done for anybody.
+    /// Whether any client is tracking or any key is tracked.
     pub(in crate::server) fn is_on(&self) -> bool {
         !(self.trackers.is_empty() && self.fetched.is_empty())
     }
@@ -75,20 +79,20 @@ impl Tracking {
         self.trackers.len()
     }
 
-    /// How many keys were fetched, how often, and how many prefixes were named.
+    /// Returns the numbers of tracked keys, (key, client) pairs and prefixes, for INFO.
     pub(in crate::server) fn totals(&self) -> [usize; 3] {
         [self.fetched.len(), self.fetched.items(), self.prefixes.len()]
     }
 
-    /// The number of the client that hears the news of this one; 0 if it does so itself, -1 if
-    /// there is no news.
+    /// Returns the ID to which a client's invalidations are redirected: 0 without redirection, -1
+    /// if tracking is off.
     pub(in crate::server) fn redirection(&self, id: u64) -> i64 {
         let tracker = self.trackers.get(&id);
         let listener = |listener: tracker::Listener| listener.id as i64;
         tracker.map_or(-1, |tracker| tracker.listener().map_or(0, listener))
     }
 
-    /// The letters that CLIENT LIST may show of a client, and whether it does.
+    /// Returns the tracking flags of CLIENT LIST (`t`, `R`, `B`), each with whether it is set.
     pub(in crate::server) fn letters(&self, id: u64) -> [(bool, char); 3] {
         let holds = |holds: fn(&Tracker) -> bool| self.trackers.get(&id).is_some_and(holds);
         let broadcast = |tracker: &Tracker| tracker.has(Way::Broadcast);
@@ -99,7 +103,7 @@ impl Tracking {
         self.caller = Some(caller);
     }
 
-    /// A command on keys ran, maybe in a script, and found so many of them expired.
+    /// Records that a data command ran, possibly in a script, and found `expired` keys expired.
     pub(in crate::server) fn note_command(&mut self, flags: Flags, expired: u64) {
         self.reads |= flags.contains(Flags::READONLY);
         self.expired = expired;

@@ -1,9 +1,9 @@
-//! Keys are remembered and change, and who is told.
+//! Tracks the keys that clients read, and sends invalidation messages.
 //!
 //! The rule (Redis 7.0, `tracking.c: trackingInvalidateKey, sendTrackingMessage,
-//! trackingLimitUsedSlots`): the numbers are those of `tracking`. If the client that was to hear
-//! the news is gone, who asked for it is told that, in RESP3. Each time that there are still too
-//! many keys, 100 more are forgotten at once than the last time.
+//! trackingLimitUsedSlots`): the rule numbers are those of the parent module. If the redirection
+//! target has disconnected, a RESP3 tracking client is notified. Each time the table stays over its
+//! limit, the next pass removes 100 more keys than the last.
 
 use bytes::Bytes;
 
@@ -13,8 +13,8 @@ use crate::server::Server;
 use crate::server::client::Cached;
 use crate::words::ConnId;
 
-/// A call of a client is over that may have read keys; those of a script are those that it named
-/// (rule 1).
+/// Tracks the keys of a finished command that has read keys; for a script, those it declared (rule
+/// 1).
 pub(in crate::server) fn remember_keys(
     server: &mut Server,
     conn: ConnId,
@@ -34,7 +34,8 @@ pub(in crate::server) fn remember_keys(
     }
 }
 
-/// What a call changed is about to be touched (rule 3).
+/// Sends the flush invalidation if `outcome` is a flush. Call it before the keys are touched (rule
+/// 3).
 pub(in crate::server) fn note_flush(server: &mut Server, outcome: &Outcome) {
     if server.tracking.is_on() && flushes(outcome) {
         flush(server);
@@ -42,7 +43,7 @@ pub(in crate::server) fn note_flush(server: &mut Server, outcome: &Outcome) {
     }
 }
 
-/// Keys changed, whoever changed them (rules 1 and 2).
+/// Invalidates modified keys, whatever modified them (rules 1 and 2).
 pub(in crate::server) fn touch(server: &mut Server, keys: &[Bytes]) {
     let expired = std::mem::take(&mut server.tracking.expired);
     if std::mem::take(&mut server.tracking.flushed) || !server.tracking.is_on() {
@@ -55,7 +56,7 @@ pub(in crate::server) fn touch(server: &mut Server, keys: &[Bytes]) {
     }
 }
 
-/// All keys went at once (rule 3).
+/// Invalidates all keys after a flush and clears the tracking table (rule 3).
 pub(in crate::server) fn flush(server: &mut Server) {
     let trackers = server.tracking.trackers.iter();
     let trackers: Vec<(u64, ConnId)> = trackers.map(|(&id, own)| (id, own.conn)).collect();
@@ -69,7 +70,7 @@ pub(in crate::server) fn flush(server: &mut Server) {
     server.tracking.fetched = Default::default();
 }
 
-/// The caller has its reply, and hears the rest (rule 4).
+/// Sends the invalidations that were deferred until after the caller's reply (rule 4).
 pub(in crate::server) fn end_call(server: &mut Server) {
     server.tracking.caller = None;
     for (id, key) in std::mem::take(&mut server.tracking.pending) {
@@ -77,7 +78,7 @@ pub(in crate::server) fn end_call(server: &mut Server) {
     }
 }
 
-/// Before the server sleeps (rule 2).
+/// Sends the collected BCAST invalidations. Called from `before_sleep` (rule 2).
 pub(in crate::server) fn tell_of_prefixes(server: &mut Server) {
     if server.tracking.prefixes.len() == 0 {
         return;
@@ -95,7 +96,8 @@ pub(in crate::server) fn tell_of_prefixes(server: &mut Server) {
     }
 }
 
-/// Forgets keys if there are more than `tracking-table-max-keys`.
+/// Invalidates tracked keys while there are more than `tracking-table-max-keys`, up to a bounded
+/// number per call.
 pub(in crate::server) fn hold_to_limit(server: &mut Server) {
     const KEYS_AT_ONCE: u64 = 100;
     let most = server.config.tracked_keys_max;
@@ -112,7 +114,7 @@ pub(in crate::server) fn hold_to_limit(server: &mut Server) {
     server.tracking.excesses = if is_over(server) { server.tracking.excesses + 1 } else { 0 };
 }
 
-/// A client tracks nothing any more. What it fetched stays in the table until it changes.
+/// Turns tracking off for a client. Its keys stay in the table until they change.
 pub(in crate::server) fn forget_client(server: &mut Server, conn: ConnId) {
     let Some(client) = server.client_mut(conn) else { return };
     client.cached = Cached::AsUsual;
@@ -122,7 +124,7 @@ pub(in crate::server) fn forget_client(server: &mut Server, conn: ConnId) {
     }
 }
 
-/// Whether all keys went at once.
+/// Whether `outcome` contains FLUSHALL or FLUSHDB.
 fn flushes(outcome: &Outcome) -> bool {
     let is_flush = |call: &Args| {
         let is = |word: &[u8]| call.first().is_some_and(|name| name.eq_ignore_ascii_case(word));
@@ -131,7 +133,7 @@ fn flushes(outcome: &Outcome) -> bool {
     outcome.propagate.iter().any(is_flush)
 }
 
-/// Tells those who fetched a key, and forgets it.
+/// Sends an invalidation to the clients that have read `key`, and removes it from the table.
 fn forget_key(server: &mut Server, key: &Bytes) {
     for id in server.tracking.fetched.take(key) {
         let tracking = &mut server.tracking;
@@ -148,7 +150,7 @@ fn forget_key(server: &mut Server, key: &Bytes) {
     }
 }
 
-/// Rule 5.
+/// Sends an invalidation to a client or its redirection target (rule 5).
 fn tell(server: &mut Server, id: u64, what: Reply) {
     let Some(tracker) = server.tracking.trackers.get(&id) else { return };
     let (own, listener) = (tracker.conn, tracker.listener());

@@ -1,17 +1,17 @@
-//! Prefixes that clients named, and the keys with them that changed since it was told last (Redis
-//! 7.0, `tracking.c: trackingRememberKeyToBroadcast, trackingBuildBroadcastReply`).
+//! The registered BCAST prefixes, with the keys changed since the last broadcast (Redis 7.0,
+//! `tracking.c: trackingRememberKeyToBroadcast, trackingBuildBroadcastReply`).
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 
-/// Keys in their order, each with the client that changed it last, if one did.
+/// Changed keys, each with the ID of the client that modified it, if any.
 pub(super) type Changed = Vec<(Bytes, Option<u64>)>;
 
 #[derive(Clone, Debug, Default)]
 struct Prefix {
     clients: BTreeSet<u64>,
-    /// In the order of the changes.
+    /// The changed keys, in order of modification.
     changed: Changed,
 }
 
@@ -43,7 +43,7 @@ impl Prefixes {
         }
     }
 
-    /// Takes out what changed: for each prefix its clients, and the keys with who changed them.
+    /// Takes the pending changes: for each prefix, its clients and its changed keys.
     pub fn take(&mut self) -> Vec<(Vec<u64>, Changed)> {
         let named = self.named.iter_mut().map(|(_, prefix)| prefix);
         let changed = named.filter(|prefix| !prefix.changed.is_empty());
@@ -56,7 +56,7 @@ impl Prefixes {
     }
 }
 
-/// Each key once, with who changed it last.
+/// Sorts the keys and keeps only the last change of each.
 fn last_changes(mut changed: Changed) -> Changed {
     changed.reverse();
     changed.sort_by_key(|(key, _)| key.clone());

@@ -1,9 +1,9 @@
-//! Who is told of which keys, as clients see it.
+//! Tests of invalidation messages, as clients see them.
 
 use crate::server::test_client::Server;
 use crate::words::ConnId;
 
-/// A client that tracks keys in RESP3, as it says, and another one.
+/// Starts a server with a RESP3 client that tracks with the options `how`, and a second client.
 fn tracking(how: &str) -> (Server, ConnId, ConnId) {
     let mut server = Server::start_alone();
     let (tracker, other) = (server.connect(), server.connect());
@@ -32,7 +32,7 @@ fn who_fetched_a_key_is_told_once_that_it_changed() {
     assert!(server.ask(other, "INFO stats").contains("tracking_total_keys:0\r\n"));
 }
 
-/// The flush leaves nothing to track; the next change is told all the same.
+/// The flush empties the tracking table; the next change must still send an invalidation.
 #[test]
 fn a_flush_hides_no_later_change() {
     let (mut server, tracker, other) = tracking("");

@@ -1,4 +1,4 @@
-//! What one client wants to be told (Redis 7.0, `networking.c: clientCommand`, `tracking.c:
+//! The tracking options of one client (Redis 7.0, `networking.c: clientCommand`, `tracking.c:
 //! checkPrefixCollisionsOrReply, enableTracking`).
 
 use std::collections::BTreeSet;
@@ -9,27 +9,27 @@ use crate::data::Reply;
 use crate::server::commands::typed;
 use crate::words::ConnId;
 
-/// An option of CLIENT TRACKING that stands alone.
+/// A flag of CLIENT TRACKING.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Way {
-    /// Every key with its prefixes, whoever fetched it.
+    /// BCAST: invalidate all keys with the client's prefixes, whether or not it has read them.
     Broadcast,
-    /// Only what is fetched after CLIENT CACHING YES.
+    /// OPTIN: track only keys read after CLIENT CACHING YES.
     OptIn,
-    /// All but what is fetched after CLIENT CACHING NO.
+    /// OPTOUT: track all keys except those read after CLIENT CACHING NO.
     OptOut,
-    /// Nothing that it changed itself.
+    /// NOLOOP: send no invalidations for the client's own writes.
     NoLoop,
 }
 
-/// Another client that hears what this one wants to know.
+/// The client to which invalidations are redirected (REDIRECT).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Listener {
     pub id: u64,
     pub conn: ConnId,
 }
 
-/// What a call of CLIENT TRACKING asks for.
+/// The parsed options of CLIENT TRACKING.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Wish {
     pub ways: Vec<Way>,
@@ -37,14 +37,14 @@ pub(super) struct Wish {
     pub prefixes: Vec<Bytes>,
 }
 
-/// A client that tracks keys.
+/// A client that has tracking enabled.
 #[derive(Clone, Debug)]
 pub(super) struct Tracker {
     pub conn: ConnId,
     wish: Wish,
-    /// In their order.
+    /// The client's BCAST prefixes, sorted.
     pub prefixes: BTreeSet<Bytes>,
-    /// Whether its listener was missed.
+    /// Whether the redirection target was found to be disconnected.
     pub is_broken: bool,
 }
 
@@ -53,7 +53,7 @@ impl Wish {
         self.ways.contains(&way)
     }
 
-    /// Whether this may be, after what the client wanted before.
+    /// Validates the options, also against the client's previous ones. `Err` is the error reply.
     pub fn check(&self, before: Option<&Tracker>) -> Result<(), Reply> {
         let had = |way| before.is_some_and(|before| before.has(way));
         let turned = |from, to| self.has(to) && had(from);
@@ -86,7 +86,7 @@ impl Wish {
         self.check_prefixes(before)
     }
 
-    /// No key may have two prefixes of one client.
+    /// Checks that no two prefixes of the client overlap.
     fn check_prefixes(&self, before: Option<&Tracker>) -> Result<(), Reply> {
         let overlap = |one: &Bytes, other: &Bytes| one.starts_with(other) || other.starts_with(one);
         for (at, own) in self.prefixes.iter().enumerate() {
@@ -109,7 +109,7 @@ impl Wish {
 }
 
 impl Tracker {
-    /// A client that wants this, and kept the prefixes that it named before.
+    /// Creates a tracker with the options `wish`, keeping the previously registered `prefixes`.
     pub fn new(conn: ConnId, mut wish: Wish, mut prefixes: BTreeSet<Bytes>) -> Tracker {
         let named = std::mem::take(&mut wish.prefixes);
         if named.is_empty() && wish.has(Way::Broadcast) {

@@ -1,26 +1,26 @@
-//! The arguments of a command, read off its usage, as COMMAND DOCS tells them.
+//! Parses a command's usage string into the argument tree of COMMAND DOCS.
 //!
-//! A usage is a row of words: one in capitals is said as it is, any other stands for a value.
-//! `[...]` may be left out, `|` parts what excludes each other, and `[key ...]` after `key` says
-//! that there may be more of them.
+//! A usage string is a sequence of words: an uppercase word is a literal token, any other stands
+//! for a value. `[...]` is optional, `|` separates alternatives, and `[key ...]` after `key` marks
+//! a repeatable argument.
 
 use crate::data::Spec;
 
-/// One argument, or several that belong together.
+/// A node of the argument tree: one argument, a block, or a set of alternatives.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Argument {
     pub name: String,
     pub kind: Kind,
-    /// The word that stands before it, or that it is.
+    /// The literal token that precedes the value, or that is the whole argument.
     pub token: Option<String>,
-    /// Which key specification it falls under, if it is a key.
+    /// The index of the key spec, if the argument is a key.
     pub key_spec: Option<usize>,
     pub parts: Vec<Argument>,
     may_miss: Times,
     may_repeat: Times,
 }
 
-/// Whether something holds of an argument.
+/// Whether an argument flag (`optional` or `multiple`) is set.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Times {
     #[default]
@@ -28,7 +28,7 @@ enum Times {
     Yes,
 }
 
-/// What an argument is.
+/// The argument type reported by COMMAND DOCS.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Kind {
     #[default]
@@ -58,7 +58,7 @@ impl Kind {
         }
     }
 
-    /// What a word that stands for a value means.
+    /// Infers the type of a value from its name in the usage string.
     fn of_word(word: &str) -> Kind {
         match word {
             "key" | "newkey" | "source" | "destination" | "key1" | "key2" => Kind::Key,
@@ -75,7 +75,7 @@ impl Kind {
     }
 }
 
-/// Where in a usage a text stands: in brackets `|` needs no spaces around it.
+/// The context of a usage fragment. Inside brackets, `|` needs no surrounding spaces.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Place {
     Outside,
@@ -83,7 +83,7 @@ enum Place {
 }
 
 impl Argument {
-    /// All arguments of a command.
+    /// Parses all arguments of a command from its usage string.
     pub(super) fn read_all(spec: &Spec) -> Vec<Argument> {
         let mut arguments = read(spec.usage, Place::Outside);
         let mut keys_seen = 0;
@@ -105,19 +105,20 @@ impl Argument {
         Argument { name, kind: Kind::Token, token, ..Argument::default() }
     }
 
-    /// Several as one.
+    /// Combines `parts` into one argument of type `kind`, joining their names.
     fn group(kind: Kind, parts: Vec<Argument>) -> Argument {
         let names: Vec<&str> = parts.iter().map(|part| &*part.name).collect();
         Argument { name: names.join("_"), kind, parts, ..Argument::default() }
     }
 
-    /// Several that follow each other as one; one alone stays as it is.
+    /// Combines a sequence into a block. A single argument is returned as is; `None` if there is
+    /// none.
     fn block(mut parts: Vec<Argument>) -> Option<Argument> {
         if parts.len() < 2 { parts.pop() } else { Some(Argument::group(Kind::Block, parts)) }
     }
 }
 
-/// Keys have one specification in common, or each its own.
+/// Assigns key spec indices to the key arguments: one spec for all keys, or one each.
 fn number_keys(arguments: &mut [Argument], specs: usize, seen: &mut usize) {
     for argument in arguments {
         if argument.kind == Kind::Key && specs > 0 {
@@ -137,20 +138,20 @@ fn read(text: &str, place: Place) -> Vec<Argument> {
     vec![Argument::group(Kind::OneOf, one_each.collect())]
 }
 
-/// The text between bars that stand in no brackets.
+/// Splits `text` at the `|` separators outside brackets.
 fn alternatives(text: &str, place: Place) -> Vec<&str> {
     let is_bar = |at: usize| place == Place::InBrackets || text[..at].ends_with(' ');
     split(text, |at, byte| byte == b'|' && is_bar(at))
 }
 
-/// The words and bracketed groups of a text.
+/// Splits `text` into words and bracketed groups.
 fn items(text: &str) -> Vec<&str> {
     let mut items = split(text, |_, byte| byte == b' ');
     items.retain(|item| !item.is_empty());
     items
 }
 
-/// The parts of a text between the bytes that part it, at their places, and stand in no brackets.
+/// Splits `text` at the bytes outside brackets for which `parts(index, byte)` is true.
 fn split(text: &str, parts: impl Fn(usize, u8) -> bool) -> Vec<&str> {
     let (mut depth, mut begin, mut found) = (0, 0, Vec::new());
     for (at, byte) in text.bytes().enumerate() {
@@ -173,7 +174,7 @@ fn is_token(item: &str) -> bool {
     item.bytes().any(upper) && !item.bytes().any(|byte| byte.is_ascii_lowercase() || byte == b'[')
 }
 
-/// What follows one after the other.
+/// Parses a sequence of arguments without top-level alternatives.
 fn read_row(text: &str, place: Place) -> Vec<Argument> {
     let items = items(text);
     if place == Place::InBrackets
@@ -206,7 +207,7 @@ fn with_token(argument: Argument, token: &str) -> Argument {
     Argument { token: Some(token.to_owned()), ..argument }
 }
 
-/// A word, or words of which one is to be chosen.
+/// Parses a single word, or alternatives such as `<ON|OFF>`.
 fn read_word(item: &str) -> Argument {
     let item = item.strip_prefix('<').and_then(|item| item.strip_suffix('>')).unwrap_or(item);
     let one =
@@ -218,8 +219,8 @@ fn read_word(item: &str) -> Argument {
     }
 }
 
-/// A group in brackets: it says that what stands before it may be repeated, or is something of its
-/// own that may be left out.
+/// Parses a bracketed group, which either marks the preceding arguments as repeatable or is an
+/// optional argument.
 fn add_group(found: &mut Vec<Argument>, group: &str) {
     let repeated = group.strip_suffix(" ...");
     let words = read(repeated.unwrap_or(group), Place::InBrackets);
@@ -246,7 +247,7 @@ fn add_group(found: &mut Vec<Argument>, group: &str) {
 mod tests {
     use super::*;
 
-    /// One line for an argument and its parts.
+    /// Formats an argument and its children on one line.
     fn told(argument: &Argument) -> String {
         let mut text = argument.name.clone();
         text += ":";

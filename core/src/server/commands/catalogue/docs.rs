@@ -1,14 +1,14 @@
-//! An entry of COMMAND DOCS (Redis 7.0, `server.c: addReplyCommandDocs`): what clients show as
+//! The reply of COMMAND DOCS (Redis 7.0, `server.c: addReplyCommandDocs`), which clients show as
 //! help.
 //!
-//! Summaries are our own words; complexity, history and what is deprecated are left out.
+//! The summaries are not those of Redis; complexity, history and deprecation are omitted.
 
 use super::arguments::Argument;
 use super::subcommands;
 use crate::data::{Reply, Spec};
 use crate::server::mode::Mode;
 
-/// The name of a command and what there is to say about it.
+/// Returns a command's name and documentation map.
 pub(super) fn entry(mode: &dyn Mode, spec: &'static Spec) -> (Reply, Reply) {
     let text = |name: &'static str, value: &'static str| (Reply::bulk(name), Reply::bulk(value));
     let mut pairs = vec![

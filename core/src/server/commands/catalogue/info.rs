@@ -1,15 +1,15 @@
-//! An entry of COMMAND INFO.
+//! The reply of COMMAND INFO.
 //!
 //! The rule (Redis 7.0, `server.c: addReplyCommandInfo, addReplyCommandKeySpecs`): name, arity,
-//! flags, first and last key and their step, categories, tips, key specifications, subcommands. A
-//! key specification says where to begin (at a place, or after a word) and how far to go, counted
-//! from there, or from the end if it is negative.
+//! flags, first key, last key, key step, ACL categories, tips, key specs, subcommands. A key spec
+//! gives the start of the search (an index or a keyword) and the last key, relative to the start
+//! or, if negative, to the end.
 
 use super::subcommands;
 use crate::data::{Begin, Find, KeyRule, KeyUse, Reply, Spec};
 use crate::server::mode::Mode;
 
-/// How COMMAND INFO shows a command.
+/// Returns the COMMAND INFO entry of a command.
 pub(super) fn entry(mode: &dyn Mode, spec: &'static Spec) -> Reply {
     let below: Vec<Reply> =
         subcommands(mode, spec).into_iter().map(|spec| entry(mode, spec)).collect();
@@ -29,7 +29,7 @@ pub(super) fn entry(mode: &dyn Mode, spec: &'static Spec) -> Reply {
     ])
 }
 
-/// One for all keys, or one for each.
+/// Returns a command's key specs: one for all keys, or one per key.
 fn key_specs(spec: &Spec) -> Vec<Reply> {
     let (first, last, step) = (spec.keys.first, spec.keys.last, spec.keys.step);
     let span = if last < 0 { last } else { last - first };

@@ -1,15 +1,15 @@
-//! What a call does to each of its keys.
+//! The access flags of each key of a command, for ACL checks and COMMAND GETKEYSANDFLAGS.
 //!
 //! The rule (Redis 7.0, `db.c: getKeysFromCommandWithSpecs, setGetKeys, bitfieldGetKeys,
-//! sortGetKeys`): the key specifications of a command say it, but for some commands it depends on
-//! the options of the call. SET reads if it is told GET, BITFIELD only reads if all it does is GET,
-//! and SORT replaces the key after STORE.
+//! sortGetKeys`): the flags come from the command's key specs, but for some commands they depend on
+//! the options. SET reads its key with GET, BITFIELD is read-only if all its operations are GET,
+//! and SORT overwrites the key after STORE.
 
 use bytes::Bytes;
 
 use crate::data::{KeyRule, KeyUse, Spec};
 
-/// The places of the keys of a call, and what is done to each.
+/// Returns the argument index and access flags of each key of a command.
 pub(in crate::server) fn uses_of_keys(
     spec: &Spec,
     args: &[Bytes],
@@ -39,7 +39,7 @@ fn use_of(spec: &Spec, args: &[Bytes], place: usize, position: usize) -> KeyUse 
     }
 }
 
-/// Whether these steps of BITFIELD only read.
+/// Whether these BITFIELD operations are all read-only.
 fn only_gets(mut steps: &[Bytes]) -> bool {
     while let [step, rest @ ..] = steps {
         let values = match step.to_ascii_lowercase().as_slice() {

@@ -1,16 +1,16 @@
-//! COMMAND: clients ask which commands there are, and where their keys stand.
+//! COMMAND and its subcommands: introspection of the command table.
 //!
-//! The problem: a client of a cluster must know the keys of a call before it sends it, for commands
-//! that it was not written for too. The idea: the table by which calls are checked describes them
-//! to clients as well, so that the two never differ; what there is no row for is not listed.
+//! The problem: a cluster client must find the keys of a command before sending it, even for
+//! commands it was not written for. The idea: the table that validates commands also describes
+//! them, so the two cannot diverge; a command without a table entry is not listed.
 //!
 //! The rule (Redis 7.0, `server.c: commandCommand, commandListCommand, commandDocsCommand`, `db.c:
-//! getKeysSubcommandImpl`): a subcommand's full name is `config|get`. COUNT, and lists without
-//! names, count a command with its subcommands as one; LIST with a filter names subcommands too.
-//! What is asked for and is not there is null in INFO, and left out in DOCS.
+//! getKeysSubcommandImpl`): a subcommand's full name has the form `config|get`. COUNT, and INFO and
+//! DOCS without names, treat a container command and its subcommands as one; LIST also names
+//! subcommands. An unknown command is null in INFO and omitted in DOCS.
 //!
-//! How we differ: Redis lists in the order of a hash table, and we in that of our tables; the words
-//! of DOCS are our own, and arguments are read off the usage (`arguments`).
+//! How we differ: Redis lists commands in hash table order, we in command table order. The texts of
+//! DOCS are our own, and its arguments are parsed from the usage string.
 
 mod arguments;
 mod docs;
@@ -41,7 +41,7 @@ const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'st
 
 const ANY_ORDER: &[&str] = &["nondeterministic_output_order"];
 
-/// COMMAND without more words.
+/// COMMAND without a subcommand.
 pub(super) const ALONE: ServerRow = ServerRow {
     spec: spec("command", -1, "", "All commands.").tips(ANY_ORDER),
     run: Run::Asks(|_, mode, _, _| Ok(all(mode).into())),
@@ -120,7 +120,7 @@ pub(super) const ROWS: &[ServerRow] = &[
     },
 ];
 
-/// Every command, those with subcommands as one.
+/// Iterates over the top-level commands.
 fn commands(mode: &dyn Mode) -> impl Iterator<Item = &'static Spec> + use<> {
     let additions = mode.additions();
     let of_data = data::rows().map(|row| &row.spec);
@@ -134,7 +134,7 @@ fn commands(mode: &dyn Mode) -> impl Iterator<Item = &'static Spec> + use<> {
     kept.into_iter()
 }
 
-/// The subcommands of a command.
+/// Returns the subcommands of a container command.
 fn subcommands(mode: &dyn Mode, spec: &Spec) -> Vec<&'static Spec> {
     let parent = spec.name;
     let is_own = move |spec: &&Spec| spec.name.split_once('|').is_some_and(|(of, _)| of == parent);
@@ -144,12 +144,12 @@ fn subcommands(mode: &dyn Mode, spec: &Spec) -> Vec<&'static Spec> {
     family.subcommands(mode).chain(mode.additions().specs().filter(is_own)).collect()
 }
 
-/// Commands and subcommands.
+/// Iterates over all commands, each followed by its subcommands.
 pub(in crate::server) fn everything(mode: &dyn Mode) -> impl Iterator<Item = &'static Spec> + '_ {
     commands(mode).flat_map(|spec| std::iter::once(spec).chain(subcommands(mode, spec)))
 }
 
-/// The command or subcommand of this full name, in any case.
+/// Looks up a command or subcommand by its full name, ignoring case.
 fn named(mode: &dyn Mode, name: &[u8]) -> Option<&'static Spec> {
     everything(mode).find(|spec| name.eq_ignore_ascii_case(spec.name.as_bytes()))
 }
@@ -158,7 +158,7 @@ fn all(mode: &dyn Mode) -> Reply {
     Reply::Array(commands(mode).map(|spec| info::entry(mode, spec)).collect())
 }
 
-/// The names of all commands in a category.
+/// Returns the names of all commands in an ACL category.
 pub(in crate::server) fn names_in(mode: &dyn Mode, category: Categories) -> Vec<Reply> {
     let found = everything(mode).filter(|spec| spec.all_categories().contains(category));
     found.map(|spec| Reply::bulk(spec.name)).collect()
@@ -186,10 +186,10 @@ fn list(mode: &dyn Mode, words: &[Bytes]) -> Result<Reply, Reply> {
     }))
 }
 
-/// A key of a call, and what is done to it.
+/// A key with its access flags.
 type Key = (Bytes, &'static [&'static str]);
 
-/// The keys of a call that is not made; the error is the reply.
+/// Extracts the keys of a command without executing it. `Err` is the error reply.
 fn keys_of_call(mode: &dyn Mode, args: &[Bytes]) -> Result<Vec<Key>, Reply> {
     let invalid = |what| Reply::error(format!("ERR Invalid {what}"));
     let spec = commands::find(args, Some(mode)).map_err(|_| invalid("command specified"))?.spec();

@@ -1,7 +1,7 @@
-//! `bit`: whole numbers of 32 bits, bit by bit.
+//! The Lua `bit` library: bitwise operations on 32-bit integers.
 //!
-//! The rule (Redis 7.0, `deps/lua/src/lua_bit.c`): a number is taken modulo 2^32, after it was
-//! rounded; a result is signed.
+//! The rule (Redis 7.0, `deps/lua/src/lua_bit.c`): a number is rounded and taken modulo 2^32;
+//! results are signed.
 
 use rilua::{LuaResult, RustFn, Val};
 
@@ -27,7 +27,8 @@ pub(super) fn open(state: &mut State) -> LuaResult<()> {
     stack::set_field(state, globals, "bit", Val::Table(library))
 }
 
-/// An argument as bits: adding this number leaves the whole part in the lowest bits.
+/// Converts an argument to 32 bits. Adding 2^52 + 2^51 leaves the rounded integer in the low
+/// mantissa bits.
 fn bits(state: &State, place: usize) -> LuaResult<u32> {
     const ROUNDS: f64 = 6_755_399_441_055_744.0;
     Ok((state.check_number(place)? + ROUNDS).to_bits() as u32)

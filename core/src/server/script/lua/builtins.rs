@@ -1,10 +1,10 @@
-//! The functions of Lua that scripts have.
+//! The Lua standard library as available to scripts.
 //!
-//! The rule (Redis 7.0, `script_lua.c: luaLoadLibraries`, `deps/lua`): those of Lua 5.1 but for
-//! what reaches files, the system or the process. The names of most are the same.
+//! The rule (Redis 7.0, `script_lua.c: luaLoadLibraries`, `deps/lua`): the functions of Lua 5.1,
+//! except those that access files, the operating system or the process. Most keep their names.
 //!
-//! How we differ: `string.dump` gives no code. Nobody can use it: Redis runs no compiled code
-//! either.
+//! How we differ: `string.dump` returns no real bytecode. It would be unusable anyway, since Redis
+//! does not load bytecode.
 
 use rilua::stdlib::{base, coroutine, math, string, table};
 use rilua::{LuaError, LuaResult, RustFn, Val, runtime_error};
@@ -101,7 +101,7 @@ const COROUTINE: &[(&str, RustFn)] = &[
 const LIBRARIES: [(&str, &[(&str, RustFn)]); 4] =
     [("string", STRING), ("table", TABLE), ("math", MATH), ("coroutine", COROUTINE)];
 
-/// The place of strings among the kinds of values that share a metatable.
+/// The index of the string type in the interpreter's per-type metatables.
 pub(super) const OF_STRINGS: usize = 3;
 
 pub(super) fn open(state: &mut State) -> LuaResult<()> {
@@ -131,7 +131,7 @@ pub(super) fn open(state: &mut State) -> LuaResult<()> {
     Ok(())
 }
 
-/// `string.dump`: what begins like compiled code and is none.
+/// `string.dump`: returns only the bytecode signature.
 fn dump(state: &mut State) -> Pushed {
     match stack::arg(state, 1) {
         Val::Function(_) => {
@@ -142,7 +142,7 @@ fn dump(state: &mut State) -> Pushed {
     }
 }
 
-/// Whether a text is code that was compiled before.
+/// Whether a chunk is precompiled bytecode.
 pub(super) fn is_compiled(text: &[u8]) -> bool {
     text.starts_with(b"\x1b")
 }
@@ -162,7 +162,7 @@ fn load_text(state: &mut State) -> Pushed {
     base::lua_loadstring(state)
 }
 
-/// `load`, whose text comes in parts from a function.
+/// `load`: reads a chunk in pieces from a reader function.
 fn load_parts(state: &mut State) -> Pushed {
     let (from, name) = (stack::arg(state, 1), stack::arg(state, 2));
     if !matches!(from, Val::Function(_)) {
@@ -190,7 +190,7 @@ fn load_parts(state: &mut State) -> Pushed {
     load_text(state)
 }
 
-/// `string.format`, which wants strings for `%s`.
+/// `string.format`, with argument checks: `%s` takes only strings and numbers.
 fn format(state: &mut State) -> Pushed {
     let pattern = state.check_string(1)?;
     let (mut rest, mut place) = (&pattern[..], 1);
@@ -221,7 +221,7 @@ fn format(state: &mut State) -> Pushed {
     string::str_format(state).map_err(short_name)
 }
 
-/// The letter of an option, behind what says how wide it is.
+/// Skips the flags, width and precision of a format specifier and returns its conversion letter.
 fn option(rest: &mut &[u8]) -> LuaResult<u8> {
     let mut skip = |most: usize, set: &[u8]| {
         let count = rest.iter().take_while(|byte| set.contains(byte)).count().min(most);
@@ -248,7 +248,7 @@ fn option(rest: &mut &[u8]) -> LuaResult<u8> {
     }
 }
 
-/// Errors name a function without its library.
+/// Removes the library prefix from the function name in a `string.format` error.
 fn short_name(error: LuaError) -> LuaError {
     match error {
         LuaError::Runtime(mut error) => {
@@ -259,7 +259,7 @@ fn short_name(error: LuaError) -> LuaError {
     }
 }
 
-/// `math.random`, with the numbers of `random`.
+/// `math.random`, backed by the server's `Random` generator.
 fn random(state: &mut State) -> Pushed {
     let Some(drawn) = host::ask(|host| host.random().draw()) else {
         let error = "math.random can only be called inside a script invocation";

@@ -1,11 +1,11 @@
-//! Long chains: `a..b..c`, `f()()()`, `x.y.z`.
+//! A limit on the length of expression chains such as `a..b..c`, `f()()()` and `x.y.z`.
 //!
-//! The interpreter reads a text into a tree, and a chain makes a branch as deep as the chain is
-//! long. A very deep one would end the process. So a text is looked at first, and one that has such
-//! a chain is refused.
+//! The interpreter parses source into a tree, and a chain makes a branch as deep as the chain is
+//! long. A very deep one would overflow the stack and abort the process. So the source is scanned
+//! first, and rejected if it has such a chain.
 //!
-//! How we differ: Redis has no limit for chains that it reads from the left. Ours is far below what
-//! the stack of a browser holds.
+//! How we differ: Redis has no limit for left-associative chains. Ours is far below what a
+//! browser's stack can hold.
 
 use rilua::compiler::lexer::Lexer;
 use rilua::compiler::token::Token;
@@ -13,19 +13,19 @@ use rilua::{LuaResult, runtime_error};
 
 const LINKS_MAX: u32 = 300;
 
-/// What has been read of a text.
+/// The scanner state that tracks chain lengths.
 #[derive(Default)]
 struct Reading {
-    /// How long the chain is that stands here, and those around it.
+    /// The length of the current chain. `around` holds those of the enclosing chains.
     links: u32,
     around: Vec<u32>,
-    /// Whether a value has just ended, so that a name begins another statement.
+    /// Whether a value has just ended, so that a name starts a new statement.
     is_after_value: bool,
     /// Whether the next `do` belongs to a loop.
     awaits_do: bool,
 }
 
-/// Refuses a text with a chain that is too long. Other mistakes are found later.
+/// Rejects source with a chain that is too long. Other syntax errors are left to the compiler.
 pub(super) fn check(text: &[u8], chunk: &str) -> LuaResult<()> {
     let (mut lexer, mut reading) = (Lexer::new(text, chunk), Reading::default());
     while let Ok((token, span)) = lexer.next() {
@@ -75,7 +75,7 @@ impl Reading {
             Token::Do => self.open(),
             Token::End | Token::Until => self.close(),
             Token::Else | Token::In | Token::Break => {}
-            // Operators, and what links names.
+            // Operators and the separators between names.
             _ => self.links += 1,
         }
     }

@@ -1,7 +1,7 @@
-//! What a script asks of the server that runs it.
+//! The interface through which a script reaches the server that runs it.
 //!
-//! Functions that a script calls get nothing but its values. So whoever runs it stands in a place
-//! of its own meanwhile, where they find it.
+//! Rust functions called from Lua receive only the Lua state, so the host is kept in a scoped
+//! thread-local while a script runs.
 
 use bytes::Bytes;
 use scoped_tls_hkt::scoped_thread_local;
@@ -10,24 +10,24 @@ use crate::data::{Protocol, Reply};
 use crate::server::script::random::Random;
 
 pub(in crate::server::script) trait Host {
-    /// Runs a call; the error says why it is refused.
+    /// Executes a command for `redis.call`. `Err` is the reason why it was rejected.
     fn call(&mut self, args: Vec<Bytes>) -> Result<Reply, String>;
 
-    /// Whether the client may make a call; `None` if there is no such command.
+    /// Whether the client's ACL user may run a command; `None` if the command is unknown.
     fn may_call(&mut self, args: &[Bytes]) -> Option<bool>;
 
-    /// The protocol in which calls are answered from now on.
+    /// Sets the RESP version of the replies that the script receives (`redis.setresp`).
     fn speak(&mut self, protocol: Protocol);
 
     fn protocol(&self) -> Protocol;
 
-    /// Whether replicas are told what calls change from now on.
+    /// Sets whether subsequent writes are propagated to replicas (`redis.set_repl`).
     fn replicate(&mut self, told: Told);
 
     fn random(&mut self) -> &mut Random;
 }
 
-/// Whether replicas hear of something.
+/// Whether a script's writes are propagated to replicas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::server::script) enum Told {
     Yes,
@@ -36,17 +36,17 @@ pub(in crate::server::script) enum Told {
 
 scoped_thread_local!(static mut HOST: for<'a> &'a mut (dyn Host + 'a));
 
-/// Runs something whose functions find this host.
+/// Calls `run` with `host` installed as the current host.
 pub(super) fn serve<R>(host: &mut dyn Host, run: impl FnOnce() -> R) -> R {
     HOST.set(host, run)
 }
 
-/// Asks whoever runs the script; `None` if nobody does.
+/// Calls a closure with the current host; `None` if no script is running.
 pub(super) fn ask<R>(question: impl FnOnce(&mut dyn Host) -> R) -> Option<R> {
     HOST.is_set().then(|| HOST.with(|host| question(host)))
 }
 
-/// Whether a script runs.
+/// Whether a host is installed, that is, a script is running.
 pub(super) fn is_there() -> bool {
     HOST.is_set()
 }

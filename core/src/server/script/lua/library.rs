@@ -1,10 +1,12 @@
-//! Libraries: functions that are loaded first and called by their names.
+//! Function libraries in Lua: registration and FCALL.
 //!
-//! The rule (Redis 7.0, `function_lua.c: luaEngineCreate, luaRegisterFunction, luaEngineCall`): the
-//! text of a library runs once. It sees little more than `redis.register_function`, with which it
-//! names its functions. They see what scripts see, and get the keys and the other arguments.
+//! The rule (Redis 7.0, `function_lua.c: luaEngineCreate, luaRegisterFunction, luaEngineCall`): a
+//! library's code runs once, with access to little more than `redis.register_function`. The
+//! registered functions have the same environment as scripts, and receive the keys and arguments as
+//! parameters.
 //!
-//! How we differ: the text runs before each call, so that no function remembers the calls before.
+//! How we differ: the library code runs before every call, so functions keep no state between
+//! calls.
 
 use bytes::Bytes;
 use rilua::{Function, Lua, LuaApiMut, LuaError, LuaResult, Val};
@@ -16,10 +18,10 @@ use super::{Ended, Task, compile, ended, limit, lock, open, text_of};
 use crate::data::{self, Abilities};
 
 const LIBRARY: &str = "@user_function";
-/// Where the functions are kept that a library has named.
+/// The registry key of the table of registered functions.
 const FUNCTIONS: &str = "functions";
 
-/// The functions of a library, as its text names them. The error says why it is none.
+/// Runs a library's code and returns the functions it registers. `Err` is the error message.
 pub(in crate::server::script) fn load(text: &[u8]) -> Result<Vec<data::Function>, String> {
     let mut lua = Lua::new_empty();
     let library = prepare(&mut lua, text)?;
@@ -33,7 +35,7 @@ pub(in crate::server::script) fn load(text: &[u8]) -> Result<Vec<data::Function>
     Ok(registered(state).into_iter().map(|(function, _)| function).collect())
 }
 
-/// Loads a library, and calls the function that the task names.
+/// Loads a library and calls the function named by `task`.
 pub(in crate::server::script) fn fcall(host: &mut dyn Host, task: &Task<'_>) -> Ended {
     let mut lua = Lua::new_empty();
     let result = prepare(&mut lua, task.text).map_err(rilua::runtime_error).and_then(|library| {
@@ -56,7 +58,7 @@ pub(in crate::server::script) fn fcall(host: &mut dyn Host, task: &Task<'_>) -> 
     ended(lua.state_mut(), result, host.protocol(), task.name)
 }
 
-/// Everything that a library needs, and its text as a function.
+/// Sets up the restricted environment for loading a library, and compiles its code.
 fn prepare(lua: &mut Lua, text: &[u8]) -> Result<Function, String> {
     let state = lua.state_mut();
     let mut ready = || {
@@ -71,7 +73,7 @@ fn prepare(lua: &mut Lua, text: &[u8]) -> Result<Function, String> {
     compile(lua, text, LIBRARY).map_err(|error| format!("Error compiling function: {error}"))
 }
 
-/// What a library has named, with the functions themselves.
+/// Returns the registered functions, each with its Lua callback.
 fn registered(state: &mut State) -> Vec<(data::Function, Val)> {
     let Some(functions) = kept(state) else { return Vec::new() };
     let count = stack::len(state, functions);
@@ -92,7 +94,7 @@ fn registered(state: &mut State) -> Vec<(data::Function, Val)> {
     read.collect()
 }
 
-/// The table of what was named, while a library is loaded.
+/// Returns the table of registered functions; `None` unless a library is being loaded.
 fn kept(state: &mut State) -> Option<TableRef> {
     let registry = state.registry;
     match stack::field(state, registry, FUNCTIONS) {
@@ -101,7 +103,7 @@ fn kept(state: &mut State) -> Option<TableRef> {
     }
 }
 
-/// What a library says of a function.
+/// The arguments of `redis.register_function`.
 #[derive(Default)]
 struct Named {
     name: Option<Vec<u8>>,
@@ -150,7 +152,7 @@ fn keep(state: &mut State, functions: TableRef, name: &[u8], named: &Named) -> L
 pub(in crate::server::script) const WRONG_NAME: &str = "Library names can only contain letters, \
      numbers, or underscores(_) and must be at least one character long";
 
-/// Whether a library or a function may be called so.
+/// Whether `name` is a valid library or function name.
 pub(in crate::server::script) fn is_name(name: &[u8]) -> bool {
     !name.is_empty() && name.iter().all(|&byte| byte == b'_' || byte.is_ascii_alphanumeric())
 }

@@ -1,10 +1,10 @@
-//! What a script may use up: steps and memory.
+//! Resource limits for scripts: VM instructions and memory.
 //!
-//! The rule (Redis 7.0, `script.c: scriptInterrupt`): a script runs as long as it likes, or until
-//! somebody ends it with an error that it cannot catch.
+//! The rule (Redis 7.0, `script.c: scriptInterrupt`): a script runs without limit until it is
+//! killed with an error that it cannot catch.
 //!
-//! How we differ: it gets a number of steps; then it is taken for one that never ends (`busy`). For
-//! the memory that it uses there is a limit as well, and an error.
+//! How we differ: a script gets an instruction budget, after which it is treated as non-terminating
+//! (busy). Its memory is limited too; exceeding that is an error.
 
 use rilua::stdlib::{base, coroutine, string};
 use rilua::vm::callinfo::LUA_MULTRET;
@@ -15,18 +15,19 @@ use rilua::{LuaResult, RustFn, Val, runtime_error};
 
 use super::stack::{self, Pushed, State};
 
-/// As many steps a script may take: some seconds in a browser.
+/// The instruction budget of a script: a few seconds in a browser.
 const STEPS: i32 = 20_000_000;
-/// How many calls a coroutine that goes on counts for.
+/// The call depth that resuming a coroutine counts for.
 const CALLS_TO_RESUME: u16 = 5;
 const MEMORY_BYTES: usize = 64 << 20;
-/// No single text may become longer.
+/// The maximum length of a single string, in bytes.
 const TEXT_BYTES: usize = 32 << 20;
 
-/// The error of a script that somebody ends.
+/// The error of a killed script.
 pub(super) const KILLED: &str = "ERR Script killed by user with SCRIPT KILL...";
 
-/// Gives a script its steps and its memory; `stop` says that there are no steps left.
+/// Sets the instruction and memory limits. The hook `stop` is called once the instructions are used
+/// up.
 pub(super) fn set(state: &mut State, stop: RustFn) {
     state.gc.set_alloc_limit(MEMORY_BYTES);
     state.hook.hook_func = stack::function(state, "(limit)", stop);
@@ -35,17 +36,17 @@ pub(super) fn set(state: &mut State, stop: RustFn) {
     state.hook.base_hook_count = 1;
 }
 
-/// From here on every step fails.
+/// The hook for an exhausted budget: fails every further instruction.
 pub(super) fn stop(_: &mut State) -> Pushed {
     Err(runtime_error(KILLED))
 }
 
-/// Whether there are no steps left.
+/// Whether the instruction budget is exhausted.
 pub(super) fn is_over(state: &State) -> bool {
     state.hook.hook_count <= 1
 }
 
-/// `coroutine.resume`.
+/// `coroutine.resume`, charged to the script's instruction budget.
 pub(super) fn resume(state: &mut State) -> Pushed {
     match stack::arg(state, 1) {
         Val::Thread(thread) => shared(state, thread, coroutine::co_resume),
@@ -53,7 +54,7 @@ pub(super) fn resume(state: &mut State) -> Pushed {
     }
 }
 
-/// `coroutine.wrap`: the function that Lua makes, in one that counts.
+/// `coroutine.wrap`, charged to the script's instruction budget.
 pub(super) fn wrap(state: &mut State) -> Pushed {
     coroutine::co_wrap(state)?;
     let inner = state.pop();
@@ -77,8 +78,8 @@ fn resume_wrapped(state: &mut State) -> Pushed {
     })
 }
 
-/// A coroutine goes on, and counts its steps as those of the script. It stands on the calls that
-/// led to it, of which there may not be too many.
+/// Resumes a coroutine with the script's instruction budget. It inherits the call depth, which
+/// limits nested resumes.
 fn shared(
     state: &mut State,
     thread: GcRef<LuaThread>,
@@ -98,14 +99,15 @@ fn check_text(bytes: usize) -> LuaResult<()> {
     if bytes > TEXT_BYTES { Err(rilua::LuaError::Memory) } else { Ok(()) }
 }
 
-/// `string.rep`.
+/// `string.rep`, with a limit on the result's length.
 pub(super) fn repeat(state: &mut State) -> Pushed {
     let (text, times) = (state.check_string(1)?, state.check_integer(2)?);
     check_text(text.len().saturating_mul(usize::try_from(times).unwrap_or(0)))?;
     string::str_rep(state)
 }
 
-/// `string.gsub`. What replaces the matches may be longer than they are, each time.
+/// `string.gsub`, with a limit on the result's length, since every replacement may be longer than
+/// its match.
 pub(super) fn substitute(state: &mut State) -> Pushed {
     let of = |place| stack::text(state, stack::arg(state, place)).map_or(0, |text| text.len());
     let (text, new) = (of(1), of(3));
@@ -123,7 +125,8 @@ pub(super) fn substitute(state: &mut State) -> Pushed {
     string::str_gsub(state)
 }
 
-/// What a function or a table has for a match, as long as all of it is not too long.
+/// Gets the `gsub` replacement from a function or table, and fails once the total length exceeds
+/// the limit.
 fn replacement(state: &mut State) -> Pushed {
     let maker = stack::kept(state);
     let value = if let Val::Table(_) = maker {
@@ -153,7 +156,7 @@ fn replacement(state: &mut State) -> Pushed {
     }
 }
 
-/// `table.concat`.
+/// `table.concat`, with a limit on the result's length.
 pub(super) fn concat(state: &mut State) -> Pushed {
     let Val::Table(list) = stack::arg(state, 1) else { return Err(state.type_error(1, "table")) };
     let between = match stack::arg(state, 2) {
@@ -180,10 +183,10 @@ pub(super) fn concat(state: &mut State) -> Pushed {
     stack::give(state, all)
 }
 
-/// `unpack`.
+/// `unpack`, with Lua's limit on the number of results.
 pub(super) fn unpack(state: &mut State) -> Pushed {
-    /// As many values a function may have on its stack, its arguments included (`luaconf.h:
-    /// LUAI_MAXCSTACK`).
+    /// The maximum number of values on a function's stack, including its arguments
+    /// (`luaconf.h: LUAI_MAXCSTACK`).
     const VALUES_MAX: f64 = 8_000.0;
     let len = match stack::arg(state, 1) {
         Val::Table(list) => stack::len(state, list) as f64,

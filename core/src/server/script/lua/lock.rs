@@ -1,10 +1,10 @@
-//! What a script cannot change: the globals and the libraries.
+//! Read-only globals and library tables for scripts.
 //!
-//! The rule (Redis 7.0, `script_lua.c: luaSetErrorMetatable, luaSetTableProtectionRecursively`): to
-//! read a global that is not there is an error, and so is to change one, or a table of functions.
+//! The rule (Redis 7.0, `script_lua.c: luaSetErrorMetatable, luaSetTableProtectionRecursively`):
+//! reading an undefined global is an error, and so is modifying a global or a library table.
 //!
-//! Lua itself knows no such tables. So a script gets an empty table in the place of each of them,
-//! which reads from the real one and refuses to be written.
+//! Stock Lua has no read-only tables, so each one is replaced by an empty proxy table that forwards
+//! reads and rejects writes.
 
 use rilua::stdlib::{base, table};
 use rilua::vm::closure::Closure;
@@ -14,10 +14,11 @@ use super::builtins::OF_STRINGS;
 use super::stack::{self, Pushed, State, TableRef};
 
 const REFUSED: &str = "Attempt to modify a readonly table";
-/// The name of the function that refuses; a script cannot make one of this name.
+/// The name of the `__newindex` function that identifies a proxy; a script cannot create a function
+/// with this name.
 const GUARD: &str = "(guard)";
 
-/// Functions that would reach around a lock.
+/// Proxy-aware replacements for the base functions that would bypass the protection.
 pub(super) const FUNCTIONS: &[(&str, RustFn)] = &[
     ("getmetatable", rules_of),
     ("rawset", |state| guarded(state, base::lua_rawset)),
@@ -28,13 +29,13 @@ pub(super) const FUNCTIONS: &[(&str, RustFn)] = &[
     ("ipairs", |state| opened(state, base::lua_ipairs)),
 ];
 
-/// The same, of the library `table`.
+/// Proxy-aware replacements for functions of the `table` library.
 pub(super) const OF_TABLES: &[(&str, RustFn)] = &[
     ("insert", |state| guarded(state, table::tab_insert)),
     ("foreach", |state| opened(state, table::tab_foreach)),
 ];
 
-/// A table that shows what is in another one and cannot be changed.
+/// Creates a read-only proxy for `table`.
 pub(super) fn locked(state: &mut State, table: TableRef) -> LuaResult<TableRef> {
     let (shown, rules) = (stack::new_table(state), stack::new_table(state));
     let guard = stack::function(state, GUARD, refuse);
@@ -44,7 +45,7 @@ pub(super) fn locked(state: &mut State, table: TableRef) -> LuaResult<TableRef> 
     Ok(shown)
 }
 
-/// Has a table raise an error when something is read that is not there.
+/// Makes reading a missing key of `table` an error.
 fn be_strict(state: &mut State, table: TableRef) -> LuaResult<()> {
     let rules = stack::new_table(state);
     let missing = stack::function(state, "(missing)", missing);
@@ -53,7 +54,7 @@ fn be_strict(state: &mut State, table: TableRef) -> LuaResult<()> {
     Ok(())
 }
 
-/// Has functions see these globals alone; [`open_globals`] gives them the others.
+/// Restricts the globals to those in `shown`, until [`open_globals`] exposes the rest.
 pub(super) fn hide_globals(state: &mut State, shown: TableRef) -> LuaResult<()> {
     let (all, registry) = (state.global, state.registry);
     stack::set_field(state, registry, ALL, Val::Table(all))?;
@@ -67,7 +68,7 @@ pub(super) fn hide_globals(state: &mut State, shown: TableRef) -> LuaResult<()> 
     Ok(())
 }
 
-/// Ends [`hide_globals`], for the functions that were made since.
+/// Undoes [`hide_globals`] for the functions created since.
 pub(super) fn open_globals(state: &mut State) -> LuaResult<()> {
     let (seen, registry) = (state.global, state.registry);
     let all = stack::field(state, registry, ALL);
@@ -80,7 +81,7 @@ pub(super) fn open_globals(state: &mut State) -> LuaResult<()> {
 const ALL: &str = "all globals";
 const NEXT: &str = "next";
 
-/// The same, of the globals: what is not there is an error.
+/// Makes the globals and their library tables read-only, and reading an undefined global an error.
 pub(super) fn lock_globals(state: &mut State) -> LuaResult<()> {
     let globals = state.global;
     let mut key = Val::Nil;
@@ -108,7 +109,7 @@ pub(super) fn lock_globals(state: &mut State) -> LuaResult<()> {
     Ok(())
 }
 
-/// Strings find their functions in a library; a script that asks for their rules sees it locked.
+/// If `library` is the string library, makes `getmetatable` of a string expose only its proxy.
 fn lock_strings(state: &mut State, library: TableRef, shown: TableRef) -> LuaResult<()> {
     let Some(rules) = state.gc.type_metatables[OF_STRINGS] else { return Ok(()) };
     if stack::field(state, rules, "__index") != Val::Table(library) {
@@ -117,7 +118,7 @@ fn lock_strings(state: &mut State, library: TableRef, shown: TableRef) -> LuaRes
     show_rules(state, rules, Val::Table(shown))
 }
 
-/// Has `getmetatable` give a locked table with nothing but this `__index`.
+/// Makes `getmetatable` return a read-only table that holds only the given `__index`.
 fn show_rules(state: &mut State, rules: TableRef, index: Val) -> LuaResult<()> {
     let seen = stack::new_table(state);
     stack::set_field(state, seen, "__index", index)?;
@@ -131,7 +132,7 @@ fn attach(state: &mut State, table: TableRef, rules: TableRef) {
     }
 }
 
-/// The table that a locked one shows.
+/// Returns the table behind a read-only proxy; `None` if `value` is not a proxy.
 pub(super) fn behind(state: &mut State, value: Val) -> Option<TableRef> {
     let Val::Table(table) = value else { return None };
     let rules = state.gc.tables.get(table)?.metatable()?;
@@ -161,7 +162,7 @@ fn missing(state: &mut State) -> Pushed {
     Err(runtime_error(error))
 }
 
-/// `getmetatable`. That a table is locked is no rule of its own.
+/// `getmetatable`, which hides the metatable that implements a proxy.
 fn rules_of(state: &mut State) -> Pushed {
     let value = stack::arg(state, 1);
     if let (Some(_), Val::Table(shown)) = (behind(state, value), value) {
@@ -172,7 +173,7 @@ fn rules_of(state: &mut State) -> Pushed {
     base::lua_getmetatable(state)
 }
 
-/// Lua's own function, for tables that may be changed.
+/// Calls a standard function that modifies its table argument, rejecting read-only proxies.
 fn guarded(state: &mut State, run: RustFn) -> Pushed {
     let table = table_of(state)?;
     if behind(state, table).is_some() {
@@ -182,7 +183,7 @@ fn guarded(state: &mut State, run: RustFn) -> Pushed {
     run(state)
 }
 
-/// Lua's own function, which sees what a locked table shows.
+/// Calls a standard function that reads its table argument, unwrapping a read-only proxy first.
 fn opened(state: &mut State, run: RustFn) -> Pushed {
     let table = table_of(state)?;
     if let Some(real) = behind(state, table) {
@@ -191,7 +192,7 @@ fn opened(state: &mut State, run: RustFn) -> Pushed {
     run(state)
 }
 
-/// The first argument, which must be a table.
+/// Returns the first argument, which must be a table.
 fn table_of(state: &State) -> LuaResult<Val> {
     match stack::arg(state, 1) {
         table @ Val::Table(_) => Ok(table),
@@ -199,7 +200,7 @@ fn table_of(state: &State) -> LuaResult<Val> {
     }
 }
 
-/// `pairs`; Lua's own looks for `next` where a script cannot reach it.
+/// `pairs`. The standard version looks for `next` in a place that scripts cannot reach.
 fn pairs(state: &mut State) -> Pushed {
     let (table, registry) = (stack::arg(state, 1), state.registry);
     let next = stack::field(state, registry, NEXT);

@@ -1,13 +1,12 @@
-//! Scripts in Lua: one run of one script.
+//! The Lua engine: runs one script or function.
 //!
-//! The rule (Redis 7.0, `script_lua.c: luaCallFunction`, `eval.c: luaCreateFunction,
-//! scriptingInit`): a script is one function without arguments, and what it returns is the reply.
-//! An error that nobody catches names the script and the line.
+//! The rule (Redis 7.0, `script_lua.c: luaCallFunction`,
+//! `eval.c: luaCreateFunction, scriptingInit`): a script is a function without parameters, and its
+//! return value is the reply. An uncaught error names the script and the line.
 //!
-//! How we differ: Redis has one interpreter, we have one for each script, which is after each run
-//! as it was before. The interpreter is the crate `rilua`, which follows Lua 5.1: what `pairs`
-//! gives comes in the same order if the keys are strings. Tables and functions print small numbers
-//! where Lua prints addresses.
+//! How we differ: Redis has one interpreter; we have one per script, which is reset after each run.
+//! The interpreter is the `rilua` crate, which follows Lua 5.1: `pairs` yields string keys in the
+//! same order. Tables and functions print small numbers where Lua prints addresses.
 //!
 //! | file | concern |
 //! |---|---|
@@ -46,25 +45,25 @@ use ready::Ready;
 use redis::For;
 use stack::State;
 
-/// What a script is run with.
+/// The inputs of one script run.
 pub(super) struct Task<'a> {
-    /// How errors name it.
+    /// The script's SHA1 or the function's name, as used in error messages.
     pub name: &'a str,
-    /// Its text, without the first line if that says what it may do.
+    /// The source code, without the shebang line.
     pub text: &'a [u8],
     pub keys: &'a [Bytes],
     pub args: &'a [Bytes],
 }
 
-/// What came of a script.
+/// The result of a script run.
 pub(super) struct Ended {
     pub reply: Reply,
-    /// Whether the statistics have seen the error that it is.
+    /// Whether the reply is an error that is already counted in the statistics.
     pub counted: Counted,
     pub end: End,
 }
 
-/// Whether a script ends by itself, as far as anybody can tell.
+/// Whether a script finished, or exhausted its instruction budget and counts as non-terminating.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum End {
     Now,
@@ -79,7 +78,7 @@ pub(super) enum Counted {
 
 const SCRIPT: &str = "@user_script";
 
-/// Why a text is no script, if it is none.
+/// Compiles a script to check its syntax. `Err` is the error message.
 pub(super) fn check(text: &[u8]) -> Result<(), String> {
     compile(&mut Lua::new_empty(), text, SCRIPT).map(|_| ()).map_err(|error| error.to_string())
 }
@@ -93,7 +92,7 @@ fn compile(lua: &mut Lua, text: &[u8], chunk: &str) -> LuaResult<Function> {
     lua.load_bytes(text, chunk)
 }
 
-/// Runs a script from its beginning to its end.
+/// Runs an EVAL script to completion.
 pub(super) fn eval(host: &mut dyn Host, task: &Task<'_>) -> Ended {
     let mut ready = match Ready::take(task) {
         Ok(ready) => ready,
@@ -107,7 +106,7 @@ pub(super) fn eval(host: &mut dyn Host, task: &Task<'_>) -> Ended {
     ended
 }
 
-/// Everything that scripts have.
+/// Opens all libraries that are available to scripts.
 fn open(state: &mut State, who: For) -> LuaResult<()> {
     builtins::open(state)?;
     for library in [json::open, structure::open, msgpack::open, bits::open] {
@@ -116,7 +115,7 @@ fn open(state: &mut State, who: For) -> LuaResult<()> {
     redis::open(state, who)
 }
 
-/// The reply that a script gave, or the error that nobody caught.
+/// Converts a script's return value or uncaught error into its result.
 fn ended(state: &mut State, result: LuaResult<Vec<Val>>, protocol: Protocol, name: &str) -> Ended {
     match result {
         Ok(values) => {
@@ -137,7 +136,8 @@ fn ended(state: &mut State, result: LuaResult<Vec<Val>>, protocol: Protocol, nam
     }
 }
 
-/// The text of an error that nobody caught, with its code.
+/// Returns the message of an uncaught error, including its error code, and whether it is already
+/// counted.
 fn text_of(state: &mut State, error: &LuaError) -> (String, Counted) {
     match state.error_object.take() {
         Some(Val::Table(table)) => {
@@ -166,8 +166,8 @@ fn was_counted(state: &mut State, value: Val) -> Counted {
     }
 }
 
-/// Where an error was raised: in the function that was running, or in the one that called it if it
-/// is none of Lua. An error of the interpreter begins with its line.
+/// Returns the location of an error: the innermost Lua function, or the line at the start of an
+/// interpreter error.
 fn place_of(state: &State, error: &LuaError) -> String {
     let text = error.to_string();
     if state.error_object.is_none()

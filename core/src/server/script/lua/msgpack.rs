@@ -1,8 +1,8 @@
-//! `cmsgpack`: values as MessagePack.
+//! The Lua `cmsgpack` library (MessagePack).
 //!
-//! The rule (Redis 7.0, `deps/lua/src/lua_cmsgpack.c`): a number without a fraction is as short as
-//! it can be. A table whose keys are 1 to N is an array, an empty one too; any other one is a map.
-//! Tables that are too deep, and what has no form, become nil.
+//! The rule (Redis 7.0, `deps/lua/src/lua_cmsgpack.c`): an integral number uses the shortest
+//! encoding. A table with the keys 1 to N, or an empty one, is an array; any other is a map. Tables
+//! nested too deeply and unsupported types become nil.
 
 use rilua::{LuaResult, RustFn, Val, runtime_error};
 
@@ -28,7 +28,7 @@ const WORDS: [(&str, &str); 4] = [
     ("_DESCRIPTION", "MessagePack C implementation for Lua"),
 ];
 
-/// How deep tables are written, and read.
+/// The maximum table nesting when encoding; `DEPTH_READ` is that for decoding.
 const DEPTH_WRITTEN: usize = 16;
 const DEPTH_READ: usize = 200;
 
@@ -72,7 +72,7 @@ fn write(state: &State, out: &mut Vec<u8>, value: Val, depth: usize) -> LuaResul
     Ok(())
 }
 
-/// A length of 16 or of 32 bits, behind the mark for it.
+/// Writes a 16-bit or 32-bit length, preceded by its type marker.
 fn write_len(out: &mut Vec<u8>, [short, long]: [u8; 2], len: usize) {
     match u16::try_from(len) {
         Ok(len) => {
@@ -145,7 +145,7 @@ fn write_table(state: &State, out: &mut Vec<u8>, table: TableRef, depth: usize) 
     Ok(())
 }
 
-/// How many values are read, and from where on; two zeros mean all of them.
+/// The number of values to unpack and the start offset; two zeros mean the whole input.
 struct Part {
     limit: i64,
     offset: i64,
@@ -185,7 +185,7 @@ fn take<'a>(rest: &mut &'a [u8], len: usize) -> LuaResult<&'a [u8]> {
     Ok(taken)
 }
 
-/// A number without a sign, of so many bytes.
+/// Reads a big-endian unsigned integer of `size` bytes.
 fn take_number(rest: &mut &[u8], size: usize) -> LuaResult<u64> {
     let bytes = take(rest, size)?;
     Ok(bytes.iter().fold(0, |number, &byte| number << 8 | u64::from(byte)))

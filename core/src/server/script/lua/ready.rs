@@ -1,7 +1,7 @@
-//! Interpreters with a script that is ready to run.
+//! A cache of interpreters, each with one compiled script.
 //!
-//! To make one takes longer than most scripts run, so the last ones are kept, as they were before
-//! the first run (`rewind`). Which of them are there changes nothing but how long a run takes.
+//! Creating an interpreter takes longer than most scripts run, so the most recently used ones are
+//! kept, rewound to their state before the first run. The cache affects only speed, never results.
 
 use std::cell::RefCell;
 
@@ -12,24 +12,24 @@ use super::rewind::{Back, Mark};
 use super::stack::{self, TableRef};
 use super::{SCRIPT, Task, compile, limit, lock, open};
 
-/// So many scripts stay ready.
+/// The maximum number of cached interpreters.
 const KEPT: usize = 16;
 
 thread_local! {
-    /// By the names of their scripts, the last one used last.
+    /// The cached interpreters by script name, most recently used last.
     static READY: RefCell<Vec<(String, Ready)>> = const { RefCell::new(Vec::new()) };
 }
 
 pub(super) struct Ready {
     pub lua: Lua,
     script: Function,
-    /// Where the script finds its keys and its other arguments.
+    /// The writable globals table, in which `KEYS` and `ARGV` are set.
     globals: TableRef,
     mark: Mark,
 }
 
 impl Ready {
-    /// An interpreter for a script: one that is kept, or a new one.
+    /// Takes the script's interpreter from the cache, or creates one.
     pub fn take(task: &Task<'_>) -> LuaResult<Self> {
         let kept = READY.with_borrow_mut(|kept| {
             let place = kept.iter().rposition(|(name, _)| name == task.name)?;
@@ -62,7 +62,7 @@ impl Ready {
         self.lua.call_function(&self.script, &[])
     }
 
-    /// Keeps the interpreter for the next run of its script, if this one can be undone.
+    /// Rewinds the interpreter and returns it to the cache. Drops it if the run cannot be undone.
     pub fn keep(mut self, name: &str) {
         if self.mark.rewind(&mut self.lua) == Back::No {
             return;
@@ -83,10 +83,10 @@ mod tests {
 
     use super::*;
 
-    /// A table, with what is in its two parts.
+    /// A table with the contents of its array and hash parts.
     type Content = (GcRef<Table>, Vec<Val>, Vec<(Val, Val)>);
 
-    /// What is in all tables.
+    /// Returns the contents of all tables.
     fn tables(lua: &mut Lua) -> Vec<Content> {
         let tables = lua.state_mut().gc.tables.iter();
         let content = tables

@@ -1,10 +1,11 @@
-//! The table `redis`, by which a script speaks with its server, and what else Redis puts in.
+//! The `redis` table, through which a script calls its server, and the other globals that Redis
+//! adds.
 //!
 //! The rule (Redis 7.0, `script_lua.c: luaRegisterRedisAPI, luaRedisGenericCommand`, `eval.c:
-//! scriptingInit`): a call that fails raises an error, which is a table with the field `err`; with
-//! `redis.pcall` it is returned.
+//! scriptingInit`): a failing `redis.call` raises an error, which is a table with the field `err`;
+//! `redis.pcall` returns it instead.
 //!
-//! How we differ: what a script writes to the log is read by nobody, and there is no debugger.
+//! How we differ: the output of `redis.log` is discarded, and there is no debugger.
 
 use bytes::Bytes;
 use rilua::stdlib::base;
@@ -30,7 +31,7 @@ const FUNCTIONS: &[(&str, RustFn)] = &[
     ("acl_check_cmd", may_call),
 ];
 
-/// What only EVAL has.
+/// The functions that only EVAL scripts have.
 const OF_EVAL: &[(&str, RustFn)] = &[
     ("breakpoint", |state| stack::give(state, Val::Bool(false))),
     ("debug", |_| Ok(0)),
@@ -49,19 +50,19 @@ const NUMBERS: &[(&str, f64)] = &[
     ("REPL_REPLICA", REPLICAS as f64),
     ("REPL_ALL", 3.0),
 ];
-/// So many of them are there while a library is loaded.
+/// The number of leading entries of `NUMBERS` that are available while a library is loading.
 const WHILE_LOADING: usize = 5;
 const LOG_WARNING: f64 = 3.0;
 const REPLICAS: i64 = 2;
 
-/// What becomes of an error.
+/// Whether a command's error is raised (`redis.call`) or returned (`redis.pcall`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Failure {
     Raised,
     Returned,
 }
 
-/// Who can call these functions.
+/// The kind of code for which the `redis` table is built: EVAL scripts or functions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum For {
     Eval,
@@ -79,7 +80,7 @@ pub(super) fn open(state: &mut State, who: For) -> LuaResult<()> {
     stack::add_functions(state, globals, &[("pcall", protected_call)])
 }
 
-/// The names of numbers, and the version.
+/// Adds the numeric constants and `REDIS_VERSION` to the `redis` table.
 fn add_constants(state: &mut State, redis: TableRef, numbers: &[(&str, f64)]) -> LuaResult<()> {
     for (name, number) in numbers {
         stack::set_field(state, redis, name, Val::Num(*number))?;
@@ -88,7 +89,8 @@ fn add_constants(state: &mut State, redis: TableRef, numbers: &[(&str, f64)]) ->
     stack::set_field(state, redis, "REDIS_VERSION", version)
 }
 
-/// The table that a library sees while it is loaded, with what else it can call.
+/// Builds the globals that a library sees while loading; `more` adds functions to its `redis`
+/// table.
 pub(super) fn for_loading(state: &mut State, more: &[(&str, RustFn)]) -> LuaResult<TableRef> {
     let (redis, globals) = (stack::library(state, more)?, stack::new_table(state));
     stack::add_functions(state, redis, &[("log", log)])?;
@@ -97,7 +99,7 @@ pub(super) fn for_loading(state: &mut State, more: &[(&str, RustFn)]) -> LuaResu
     Ok(globals)
 }
 
-/// An error as Redis raises it: with a code, and as a table.
+/// Builds a Redis error value: a table whose `err` field is `text` with the code `ERR`.
 pub(super) fn error(state: &mut State, text: &str) -> LuaResult<Val> {
     let text = format!("ERR {text}");
     reply::one_field(state, "err", |state| Ok(stack::string(state, text)))
@@ -110,7 +112,7 @@ pub(super) fn fail(state: &mut State, text: &str) -> LuaError {
     }
 }
 
-/// That a function was called while nothing runs that it could serve.
+/// Returns the error for calling the function `name` outside a script invocation.
 fn outside(state: &mut State, name: &str) -> LuaError {
     fail(state, &format!("{name} can only be called inside a script invocation"))
 }
@@ -167,7 +169,7 @@ fn arguments(state: &State) -> Result<Vec<Bytes>, &'static str> {
     read.collect::<Option<Vec<Bytes>>>().ok_or(wrong)
 }
 
-/// Lua's `pcall`, which gives the text of an error and not the table.
+/// Lua's `pcall`, changed to return the message of a Redis error instead of its table.
 fn protected_call(state: &mut State) -> Pushed {
     let pushed = base::lua_pcall(state)?;
     let first = state.top - pushed as usize;
@@ -193,7 +195,7 @@ fn log(state: &mut State) -> Pushed {
     }
 }
 
-/// An argument that is a number, or reads as one.
+/// Returns an argument as a number, if it is one or converts to one.
 fn number(state: &State, place: usize) -> Option<f64> {
     state.check_number(place).ok()
 }
@@ -251,7 +253,7 @@ fn sha1hex(state: &mut State) -> Pushed {
     stack::give(state, digest)
 }
 
-/// The one string that a function got.
+/// Returns the function's argument if there is exactly one and it is a string.
 fn only_string(state: &State) -> Option<Vec<u8>> {
     stack::string_of(state, stack::arg(state, 1)).filter(|_| stack::count(state) == 1)
 }

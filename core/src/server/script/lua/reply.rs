@@ -1,10 +1,10 @@
-//! Replies as values of a script, and the other way.
+//! Conversion between Redis replies and Lua values.
 //!
 //! The rule (Redis 7.0, `script_lua.c: redisProtocolToLuaType, luaReplyToRedisReply`): a script
-//! gets what a client of its protocol would get. A status and an error are tables with one field,
-//! `ok` and `err`; a missing value is false, or nil in RESP3. What a script returns becomes a reply
-//! by its type: a number loses its fraction, a list ends at its first nil, and a table with a field
-//! of a certain name is that kind of reply.
+//! receives what a client of its RESP version would. Status and error replies are tables with the
+//! single field `ok` or `err`; null is false, or nil in RESP3. A return value is converted by type:
+//! a number is truncated to an integer, an array ends at its first nil, and a table with one of the
+//! special fields becomes that reply type.
 
 use std::borrow::Cow;
 
@@ -14,11 +14,11 @@ use rilua::{LuaResult, Val};
 use super::stack::{self, State, TableRef};
 use crate::data::{Protocol, Reply, decode_reply, encode_reply};
 
-/// How deep tables may nest in a reply; Redis stops when the stack of Lua is full, which is later.
+/// The maximum table nesting in a reply. Redis allows more: it stops when the Lua stack is full.
 const DEPTH_MAX: usize = 100;
 const PARTS_MAX: usize = 1_000_000;
 
-/// What a client that speaks this protocol makes of a reply.
+/// Encodes and decodes a reply, to get it as a client of `protocol` would see it.
 fn heard(reply: &Reply, protocol: Protocol) -> Reply {
     if let Reply::Integer(_) | Reply::Bulk(_) = reply {
         return reply.clone();
@@ -28,7 +28,7 @@ fn heard(reply: &Reply, protocol: Protocol) -> Reply {
     decode_reply(&mut bytes).ok().flatten().unwrap_or(Reply::Null)
 }
 
-/// The value that a script gets as the answer to a call.
+/// Converts a command's reply to a Lua value.
 pub(super) fn into_value(state: &mut State, reply: &Reply, protocol: Protocol) -> LuaResult<Val> {
     value_of(state, heard(reply, protocol), protocol)
 }
@@ -87,7 +87,7 @@ fn value_of(state: &mut State, reply: Reply, protocol: Protocol) -> LuaResult<Va
     })
 }
 
-/// A table with one field.
+/// Creates a table with a single field.
 pub(super) fn one_field(
     state: &mut State,
     name: &str,
@@ -99,7 +99,7 @@ pub(super) fn one_field(
     Ok(Val::Table(table))
 }
 
-/// An error with its code, as a script sees it. It is counted already.
+/// Converts an error reply to a Lua error table, marked as already counted in the statistics.
 fn error_value(state: &mut State, text: &[u8]) -> LuaResult<Val> {
     let text: Cow<'_, [u8]> = match text.contains(&b' ') {
         true => text.into(),
@@ -110,7 +110,7 @@ fn error_value(state: &mut State, text: &[u8]) -> LuaResult<Val> {
     Ok(error)
 }
 
-/// Marks an error that the statistics have seen.
+/// Marks an error table as already counted in the statistics.
 pub(super) fn mark_counted(state: &mut State, error: Val) -> LuaResult<()> {
     let Val::Table(table) = error else { return Ok(()) };
     stack::set_field(state, table, COUNTED, Val::Bool(true))
@@ -118,15 +118,15 @@ pub(super) fn mark_counted(state: &mut State, error: Val) -> LuaResult<()> {
 
 pub(super) const COUNTED: &str = "ignore_error_stats_update";
 
-/// The reply that a value stands for.
+/// Converts a Lua value to a reply.
 pub(super) fn from_value(state: &mut State, value: Val, protocol: Protocol) -> Reply {
     Reading { protocol, parts: 0 }.reply(state, value, 0)
 }
 
-/// A value that becomes a reply.
+/// The state of a conversion from a Lua value to a reply.
 struct Reading {
     protocol: Protocol,
-    /// How many parts the reply has so far; a table that is in itself has no end of them.
+    /// The number of elements converted so far. It is limited because a table may contain itself.
     parts: usize,
 }
 
@@ -170,13 +170,14 @@ impl Reading {
     }
 }
 
-/// A number without its fraction; C makes the least of all that do not fit.
+/// Truncates a number to an integer. Out-of-range values become `i64::MIN`, as in C.
 fn whole(number: f64) -> i64 {
     const LIMIT: f64 = 9_223_372_036_854_775_808.0;
     if (-LIMIT..LIMIT).contains(&number) { number as i64 } else { i64::MIN }
 }
 
-/// The reply for a table that is none of parts.
+/// Converts a table that stands for a scalar reply (`err`, `ok`, `double`, ...); `None` for an
+/// aggregate.
 fn simple(state: &mut State, table: TableRef) -> Option<Reply> {
     let line = |text: Vec<u8>| String::from_utf8_lossy(&text).replace(['\r', '\n'], " ");
     if let Some(text) = text_field(state, table, "err") {
@@ -214,7 +215,8 @@ fn entries(state: &State, table: TableRef) -> Vec<(Val, Val)> {
     entries
 }
 
-/// A call's argument: numbers have all their digits.
+/// Converts a Lua value to a command argument; numbers keep full precision. `None` for other types
+/// than strings and numbers.
 pub(super) fn argument(state: &State, value: Val) -> Option<Bytes> {
     match value {
         Val::Num(number) => Some(crate::data::format_double(number).into()),

@@ -1,9 +1,9 @@
-//! An interpreter goes back to where it was, so that nothing that ran in it can be noticed.
+//! Rewinds an interpreter to a checkpoint, so that earlier runs are not observable.
 //!
-//! It gives the places of tables and functions to scripts, as what `tostring` shows, and cleans up
-//! when so much memory is used. So after a run all that was made is gone, last things first, and
-//! the next run gets the same places in the same order. What cannot be undone is told: that things
-//! from before were cleaned up, and that there was not enough room.
+//! A script can observe the arena slots of tables and functions through `tostring`, and garbage
+//! collection depends on memory use. So after a run every new object is freed, newest first, and
+//! the next run gets the same slots in the same order. Two cases cannot be undone and are reported:
+//! a garbage collection ran, or an arena had to grow.
 
 use rilua::vm::closure::{Closure, RustClosure, Upvalue};
 use rilua::vm::gc::Color;
@@ -15,12 +15,13 @@ use rilua::{Lua, LuaApiMut, Val};
 
 use super::stack::{self, State, TableRef};
 
-/// So many strings, tables, functions and so on a run may make; one that makes more is not undone.
+/// The spare slots reserved per arena (strings, tables, closures, ...). A run that needs more
+/// cannot be rewound.
 const ROOM: usize = 256;
 
-/// Where an interpreter was.
+/// A checkpoint of an idle interpreter.
 pub(super) struct Mark {
-    /// How many there were of each kind, and how many there is room for.
+    /// The number of objects in each arena. `room` holds the arenas' capacities.
     counts: [u32; 5],
     room: [u32; 5],
     bytes: usize,
@@ -28,11 +29,11 @@ pub(super) struct Mark {
     global: TableRef,
     hook: HookState,
     values: usize,
-    /// A table that nobody holds. It is gone when anything was cleaned up.
+    /// An unreferenced table. It is gone if a garbage collection has run.
     witness: TableRef,
 }
 
-/// Whether an interpreter is where it was.
+/// Whether an interpreter was restored to its checkpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Back {
     Yes,
@@ -40,7 +41,7 @@ pub(super) enum Back {
 }
 
 impl Mark {
-    /// Remembers where an interpreter is that runs nothing.
+    /// Reserves arena slots and takes a checkpoint of an idle interpreter.
     pub fn set(lua: &mut Lua) -> Self {
         let state = lua.state_mut();
         let witness = stack::new_table(state);
@@ -59,7 +60,7 @@ impl Mark {
         }
     }
 
-    /// Undoes all that happened since.
+    /// Undoes everything since the checkpoint, if possible.
     pub fn rewind(&self, lua: &mut Lua) -> Back {
         let state = lua.state_mut();
         let gc = &mut state.gc;
@@ -81,7 +82,7 @@ impl Mark {
         Back::Yes
     }
 
-    /// What a run leaves behind besides what it made.
+    /// Resets the stacks, hooks and error state that a run leaves behind.
     fn clear(&self, state: &mut State) {
         state.stack.truncate(self.values);
         state.stack.fill(Val::Nil);
@@ -97,7 +98,7 @@ impl Mark {
     }
 }
 
-/// How many things there are of each kind, and how many there is room for.
+/// Returns the object count and the capacity of each arena.
 fn sizes(gc: &Gc) -> ([u32; 5], [u32; 5]) {
     let (strings, tables, closures) = (&gc.string_arena, &gc.tables, &gc.closures);
     let (upvalues, threads) = (&gc.upvalues, &gc.threads);
@@ -112,7 +113,7 @@ fn sizes(gc: &Gc) -> ([u32; 5], [u32; 5]) {
     (counts, room)
 }
 
-/// Makes as much of each kind as there shall be room for, and frees it.
+/// Reserves `ROOM` slots in each arena by allocating and freeing that many objects.
 fn make_room(gc: &mut Gc, global: TableRef) {
     let (bytes, strings) = (gc.gc_state.total_bytes, gc.string_arena.len());
     for number in 0..ROOM {
@@ -143,8 +144,8 @@ fn free<T>(arena: &mut Arena<T>, count: u32) {
     }
 }
 
-/// What was made when there were so many things already, the last one first. They lie in a row, for
-/// nothing before them was freed.
+/// Returns the objects allocated since the arena held `count` objects, newest first. They are
+/// contiguous, because nothing older was freed.
 fn since<T>(arena: &Arena<T>, count: u32) -> Vec<GcRef<T>> {
     let new = arena.iter().skip(count as usize).take((arena.len() - count) as usize);
     let mut new: Vec<GcRef<T>> = new.map(|(thing, ..)| thing).collect();

@@ -1,4 +1,4 @@
-//! The values of a script that runs, for the functions that it calls.
+//! Helpers for the Lua stack and tables, used by the Rust functions that scripts call.
 
 use rilua::vm::closure::{Closure, RustClosure};
 use rilua::vm::gc::arena::GcRef;
@@ -8,25 +8,25 @@ use rilua::{LuaError, LuaResult, RustFn, Val, runtime_error};
 
 pub(super) type State = LuaState;
 pub(super) type TableRef = GcRef<table::Table>;
-/// What a function gives: how many values it pushed.
+/// The result of a Rust function called from Lua: the number of values it pushed.
 pub(super) type Pushed = LuaResult<u32>;
 
-/// How many arguments the function got.
+/// Returns the number of arguments of the running function.
 pub(super) fn count(state: &State) -> usize {
     state.top.saturating_sub(state.base)
 }
 
-/// An argument, counted from 1; nil if there is none.
+/// Returns the argument at a 1-based index; nil if it is absent.
 pub(super) fn arg(state: &State, place: usize) -> Val {
     if place <= count(state) { state.stack_get(state.base + place - 1) } else { Val::Nil }
 }
 
-/// All arguments.
+/// Returns all arguments of the running function.
 pub(super) fn all_args(state: &State) -> Vec<Val> {
     (1..=count(state)).map(|place| arg(state, place)).collect()
 }
 
-/// The bytes of a string, or of a number as Lua writes it.
+/// Returns the bytes of a string, or of a number as Lua formats it; `None` for other types.
 pub(super) fn text(state: &State, value: Val) -> Option<Vec<u8>> {
     match value {
         Val::Str(string) => state.gc.string_arena.get(string).map(|found| found.data().to_vec()),
@@ -35,7 +35,7 @@ pub(super) fn text(state: &State, value: Val) -> Option<Vec<u8>> {
     }
 }
 
-/// The bytes of a string, and of nothing else.
+/// Returns the bytes of a string; `None` for all other types, including numbers.
 pub(super) fn string_of(state: &State, value: Val) -> Option<Vec<u8>> {
     text(state, value).filter(|_| matches!(value, Val::Str(_)))
 }
@@ -48,7 +48,7 @@ pub(super) fn new_table(state: &mut State) -> TableRef {
     state.gc.alloc_table(table::Table::new())
 }
 
-/// The value under a key, without a look at metatables.
+/// Reads a table entry, ignoring metatables (`rawget`).
 pub(super) fn get(state: &State, table: TableRef, key: Val) -> Val {
     state.gc.tables.get(table).map_or(Val::Nil, |table| table.get(key, &state.gc.string_arena))
 }
@@ -76,7 +76,7 @@ pub(super) fn set_field(
     set(state, table, key, value)
 }
 
-/// The next key and its value, in the order of `next`.
+/// Returns the entry after `key`, in the order of Lua's `next`.
 pub(super) fn next(state: &State, table: TableRef, key: Val) -> LuaResult<Option<(Val, Val)>> {
     match state.gc.tables.get(table) {
         Some(table) => table.next(key, &state.gc.string_arena),
@@ -88,7 +88,7 @@ pub(super) fn len(state: &State, table: TableRef) -> usize {
     state.gc.tables.get(table).map_or(0, |table| table.len(&state.gc.string_arena))
 }
 
-/// A table with these strings, from 1 on.
+/// Creates a Lua array of strings.
 pub(super) fn list_of(state: &mut State, texts: &[bytes::Bytes]) -> LuaResult<TableRef> {
     let list = new_table(state);
     for (place, bytes) in texts.iter().enumerate() {
@@ -102,7 +102,7 @@ pub(super) fn function(state: &mut State, name: &str, run: RustFn) -> Val {
     Val::Function(state.gc.alloc_closure(Closure::Rust(RustClosure::new(run, name))))
 }
 
-/// A table of functions.
+/// Creates a table of Rust functions.
 pub(super) fn library(state: &mut State, rows: &[(&str, RustFn)]) -> LuaResult<TableRef> {
     let table = new_table(state);
     add_functions(state, table, rows)?;
@@ -121,31 +121,31 @@ pub(super) fn add_functions(
     Ok(())
 }
 
-/// The error that a script catches as this value.
+/// Returns an error that a script catches as `value`.
 pub(super) fn raise(state: &mut State, value: Val) -> LuaError {
     state.error_object = Some(value);
     runtime_error("")
 }
 
-/// One value as the result.
+/// Pushes `value` as the function's only result.
 pub(super) fn give(state: &mut State, value: Val) -> Pushed {
     state.push(value);
     Ok(1)
 }
 
-/// The value that the function keeps which runs.
+/// Returns the first upvalue of the running Rust function.
 pub(super) fn kept(state: &State) -> Val {
     kept_by(state, state.stack_get(state.call_stack[state.ci].func))
 }
 
-/// The first value that a function in Rust keeps.
+/// Returns the first upvalue of a Rust closure; nil if there is none.
 pub(super) fn kept_by(state: &State, function: Val) -> Val {
     let Val::Function(function) = function else { return Val::Nil };
     let found = state.gc.closures.get(function).and_then(Closure::as_rust);
     found.and_then(|function| function.upvalues.first().copied()).unwrap_or(Val::Nil)
 }
 
-/// Which line of the script runs, or has called what runs.
+/// Returns `source:line` of the innermost Lua frame.
 pub(super) fn place(state: &State) -> String {
     let frames = state.call_stack[..=state.ci].iter().rev();
     let mut lines = frames.filter_map(|frame| {

@@ -1,8 +1,7 @@
-//! `struct`: values in bytes as C has them.
+//! The Lua `struct` library: packs values into C-style binary layouts.
 //!
-//! The rule (Redis 7.0, `deps/lua/src/lua_struct.c`): a format names the values one after the
-//! other. Numbers are little-endian unless it says something else, and stand at places that are
-//! multiples of their size only if it asks for that.
+//! The rule (Redis 7.0, `deps/lua/src/lua_struct.c`): a format string lists the values in order.
+//! Numbers are little-endian and unaligned unless the format says otherwise.
 
 use rilua::{LuaResult, RustFn, Val, runtime_error};
 
@@ -23,7 +22,7 @@ enum Order {
     Little,
 }
 
-/// A format that is read.
+/// A format string being parsed, with the current byte order and alignment.
 struct Format {
     text: Vec<u8>,
     at: usize,
@@ -37,7 +36,7 @@ impl Format {
         Ok(Format { text, at: 0, order: Order::Little, align: 1 })
     }
 
-    /// The next value: its letter, and its size.
+    /// Parses the next option. Returns its letter and its size in bytes.
     fn next(&mut self) -> LuaResult<Option<(u8, usize)>> {
         let Some(&letter) = self.text.get(self.at).filter(|&&letter| letter != 0) else {
             return Ok(None);
@@ -76,7 +75,7 @@ impl Format {
         number.map(|number| number as usize).ok_or_else(|| runtime_error("integral size overflow"))
     }
 
-    /// How many bytes are left out before a value, so that it stands at the right place.
+    /// Returns the padding needed to align a value at offset `at`.
     fn gap(&self, at: usize, letter: u8, size: usize) -> usize {
         if size == 0 || letter == b'c' {
             return 0;
@@ -85,7 +84,7 @@ impl Format {
         size.wrapping_sub(at & size.wrapping_sub(1)) & (size - 1)
     }
 
-    /// What is no value says how the next ones stand.
+    /// Applies an option that sets the byte order or alignment of the following values.
     fn control(&mut self, state: &State, letter: u8) -> LuaResult<()> {
         const ALIGN_MAX: usize = 8;
         match letter {
@@ -108,7 +107,7 @@ impl Format {
         Ok(())
     }
 
-    /// Bytes in their order, from little-endian ones or to them.
+    /// Converts bytes between little-endian and the format's byte order.
     fn ordered(&self, mut bytes: Vec<u8>) -> Vec<u8> {
         if self.order == Order::Big {
             bytes.reverse();
@@ -119,7 +118,7 @@ impl Format {
 
 fn pack(state: &mut State) -> Pushed {
     let mut format = Format::of(state)?;
-    // What is missing is named nil.
+    // Makes a missing argument appear as nil in error messages.
     state.push(Val::Nil);
     let (mut out, mut place) = (Vec::new(), 1);
     while let Some((letter, size)) = format.next()? {
@@ -218,7 +217,7 @@ fn unpack(state: &mut State) -> Pushed {
     Ok(count)
 }
 
-/// The number in little-endian bytes; a small letter means that it has a sign.
+/// Decodes a little-endian integer, which is signed if `letter` is lowercase.
 fn integer(bytes: &[u8], letter: u8) -> f64 {
     let used = bytes.iter().take(8).rev();
     let number = used.fold(0u64, |number, &byte| number << 8 | u64::from(byte));

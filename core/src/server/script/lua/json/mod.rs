@@ -1,10 +1,11 @@
-//! `cjson`: JSON for scripts.
+//! The Lua `cjson` library.
 //!
-//! The rule (Redis 7.0, `deps/lua/src/lua_cjson.c`): a table whose keys are all whole numbers from
-//! 1 on is an array, any other one an object, and so is an empty one. Null is a value of its own.
+//! The rule (Redis 7.0, `deps/lua/src/lua_cjson.c`): a table whose keys are all positive integers
+//! is an array; any other table, including an empty one, is an object. JSON null is a distinct
+//! value.
 //!
-//! How we differ: settings hold for one run of a script; in Redis, they stay. So does the buffer,
-//! which nobody notices.
+//! How we differ: settings last for one script run, whereas Redis keeps them. Redis also keeps the
+//! encode buffer, which is not observable.
 
 mod read;
 mod write;
@@ -14,7 +15,7 @@ use rilua::{LuaResult, RustFn, Val};
 
 use super::stack::{self, Pushed, State, TableRef};
 
-/// What JSON calls null.
+/// `cjson.null`, the Lua value for JSON null.
 pub(super) const NULL: Val = Val::LightUserdata(0);
 
 const FUNCTIONS: &[(&str, RustFn)] = &[
@@ -52,7 +53,7 @@ const FUNCTIONS: &[(&str, RustFn)] = &[
     }),
 ];
 
-/// A setting: its name, and its value at the beginning.
+/// A `cjson` setting: its name and default value.
 pub(super) struct Setting(&'static str, i32);
 
 const SPARSE_CONVERT: Setting = Setting("sparse_convert", 0);
@@ -70,7 +71,7 @@ pub(super) fn open(state: &mut State) -> LuaResult<()> {
     stack::set_field(state, globals, "cjson", Val::Table(library))
 }
 
-/// The library, with settings of its own.
+/// Creates an instance of the library with its own settings.
 fn library(state: &mut State) -> LuaResult<TableRef> {
     let (library, settings) = (stack::new_table(state), stack::new_table(state));
     for (name, run) in FUNCTIONS {
@@ -115,7 +116,7 @@ fn number_alone(state: &mut State, setting: &Setting, most: i32) -> Pushed {
     stack::give(state, value)
 }
 
-/// Changes a setting that is a number, if one is given; its value.
+/// Sets an integer setting from argument `place`, unless that is nil. Returns the current value.
 fn set_within(
     state: &mut State,
     place: usize,
@@ -133,7 +134,8 @@ fn set_within(
     Ok(Val::Num(setting.get(state).into()))
 }
 
-/// Changes a setting that is one of these words, if one is given; its value.
+/// Sets a setting to one of `words` from argument `place`, unless that is nil. Returns the current
+/// value.
 fn choose(state: &mut State, place: usize, setting: &Setting, words: &[&str]) -> LuaResult<Val> {
     match stack::arg(state, place) {
         Val::Nil => {}

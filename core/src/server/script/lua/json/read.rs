@@ -1,23 +1,24 @@
-//! JSON as values.
+//! `cjson.decode`: parses JSON into Lua values.
 //!
-//! Mistakes are named by what was expected and by the place, which counts from 1.
+//! An error names the expected token and the 1-based position.
 
 use rilua::{LuaResult, Val, runtime_error};
 
 use super::{DECODE_DEPTH, DECODE_INVALID, NULL};
 use crate::server::script::lua::stack::{self, Pushed, State, TableRef};
 
-/// A text that is read. Beyond its end there are zeros.
+/// The JSON parser state. Reads past the end of the input yield NUL.
 struct Reader {
     text: Vec<u8>,
     at: usize,
     depth: i32,
     depth_max: i32,
-    /// Whether numbers may be written as C writes them.
+    /// Nonzero if numbers that are valid in C but not in JSON are accepted
+    /// (`decode_invalid_numbers`).
     invalid: i32,
 }
 
-/// What comes next in the text.
+/// A JSON token.
 enum Token {
     ObjectBegins,
     ObjectEnds,
@@ -52,10 +53,10 @@ impl Token {
     }
 }
 
-/// The first place of an array.
+/// The first index of a Lua array.
 const FIRST: Val = Val::Num(1.0);
 
-/// A token and where it begins.
+/// A token with its start offset.
 type Found = (Token, usize);
 
 pub(super) fn decode(state: &mut State) -> Pushed {
@@ -82,7 +83,7 @@ fn unexpected<T>(expected: &str, (token, at): &Found) -> LuaResult<T> {
 }
 
 impl Reader {
-    /// Reads a value. It may be deep, so the tables that are open stand in a list of ours.
+    /// Parses a value. Open tables are kept on an explicit stack, since nesting may be deep.
     fn value(&mut self, state: &mut State, mut found: Found) -> LuaResult<Val> {
         let mut open: Vec<(TableRef, Val)> = Vec::new();
         loop {
@@ -143,7 +144,7 @@ impl Reader {
         }
     }
 
-    /// A key, up to the colon behind it.
+    /// Parses an object key and the colon after it.
     fn key(&mut self, state: &mut State, found: Found) -> LuaResult<Val> {
         let (Token::Text(key), _) = found else { return unexpected("object key string", &found) };
         match self.next() {
@@ -189,7 +190,7 @@ impl Reader {
         (simple, start)
     }
 
-    /// A token of more than one character. A mistake in a text is where the text goes wrong.
+    /// Lexes a multi-character token. An error in a string is reported at the offending offset.
     fn long(&mut self, start: usize) -> Found {
         let mut word = |len: usize, token| {
             self.at += len;
@@ -215,7 +216,7 @@ impl Reader {
         }
     }
 
-    /// Whether what stands here is a number for C, but not for JSON.
+    /// Whether the input continues with a number that is valid in C but not in JSON.
     fn is_invalid(&self) -> bool {
         if self.begins("+") {
             return true;
@@ -273,7 +274,8 @@ impl Reader {
         Ok(text)
     }
 
-    /// The character of `\u00e9`, or of two of them, and how long they are.
+    /// Decodes a `\u00e9` escape or a surrogate pair. Returns the character and the escape's
+    /// length.
     fn point(&self) -> Option<(char, usize)> {
         const LEN: usize = 6;
         let unit = |at: usize| {
@@ -292,7 +294,7 @@ impl Reader {
     }
 }
 
-/// The number with which a text begins, as C's `strtod` reads it, and its length.
+/// Parses a numeric prefix like C's `strtod`. Returns the number and its length.
 fn c_number(text: &[u8]) -> Option<(f64, usize)> {
     let sign = usize::from(matches!(text.first(), Some(b'+' | b'-')));
     let rest = &text[sign..];

@@ -1,4 +1,4 @@
-//! Values as JSON.
+//! `cjson.encode`: serializes Lua values as JSON.
 
 use rilua::{LuaResult, Val, runtime_error};
 
@@ -6,7 +6,7 @@ use super::{ENCODE_DEPTH, ENCODE_INVALID, PRECISION, SPARSE_CONVERT, SPARSE_RATI
 use crate::data;
 use crate::server::script::lua::stack::{self, Pushed, State, TableRef};
 
-/// What has been written, and how.
+/// The JSON encoder: its output buffer and settings.
 struct Writer {
     out: Vec<u8>,
     depth_max: i32,
@@ -15,21 +15,21 @@ struct Writer {
     sparse: Sparse,
 }
 
-/// When an array has too many holes.
+/// The settings of `encode_sparse_array`, which define when an array has too many holes.
 struct Sparse {
     convert: i32,
     ratio: i32,
     safe: i32,
 }
 
-/// A table that is being written.
+/// A table that is being encoded, with the position reached.
 enum Open {
     Array {
         table: TableRef,
         len: i32,
         place: i32,
     },
-    /// The last key that was written, or nil.
+    /// An object; `key` is the last key written, or nil.
     Object {
         table: TableRef,
         key: Val,
@@ -70,7 +70,7 @@ fn refuse<T>(value: Val, reason: &str) -> LuaResult<T> {
 }
 
 impl Writer {
-    /// Writes a value. Tables may be deep, so those that are open stand in a list of ours.
+    /// Encodes a value. Open tables are kept on an explicit stack, since nesting may be deep.
     fn value(&mut self, state: &State, value: Val) -> LuaResult<()> {
         let (mut next, mut open) = (Some(value), Vec::new());
         while let Some(value) = next {
@@ -116,7 +116,8 @@ impl Writer {
         })
     }
 
-    /// Writes what stands before the next value of a table, or its end if there is none.
+    /// Writes the separator and key of a table's next element and returns its value. At the end,
+    /// writes the closing bracket and returns `None`.
     fn element(&mut self, state: &State, open: &mut Open) -> LuaResult<Option<Val>> {
         let comma: &[u8] = if open.is_new() { b"" } else { b"," };
         match open {
@@ -153,7 +154,7 @@ impl Writer {
         Ok(())
     }
 
-    /// The greatest key of a table that is an array.
+    /// Returns the largest index of a table that encodes as an array; `None` if it is an object.
     fn array_len(&self, state: &State, table: TableRef) -> LuaResult<Option<i32>> {
         let (mut most, mut count, mut key) = (0, 0, Val::Nil);
         while let Some((next, _)) = stack::next(state, table, key)? {
