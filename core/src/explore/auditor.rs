@@ -1,12 +1,13 @@
-//! The auditor: invariants that need the past of a run, or a look at all nodes.
+//! The auditor: invariants that need a run's history or the state of all nodes.
 //!
-//! The world checks after every event what takes constant time (`world::invariant`). These claims
-//! take longer, so they are checked when somebody asks:
+//! The world checks the constant-time invariants after every event. These are more expensive, and
+//! are checked on demand:
 //!
-//! - a node answers ASK only for a slot that migrates (Redis 7.0, `cluster.c: getNodeByQuery`);
-//! - TCP loses no single message: only `$ drop` does;
-//! - a master that talks with a node that knows its successor gives the slots up, because that node
-//!   sends it an UPDATE (`clusterProcessPacket`). This takes time, so it holds at rest.
+//! - a node replies ASK only for a migrating slot (Redis 7.0, `cluster.c: getNodeByQuery`);
+//! - TCP never loses an individual message; only `$ drop` does;
+//! - a master that is connected to a node that knows its successor gives up its slots, because that
+//!   node sends it an UPDATE (`clusterProcessPacket`). This takes time, so it is checked only once
+//!   the cluster has settled.
 
 use crate::node::{Fact, Linked, Node, Opinion};
 use crate::words::{ActorId, SlotSet, Span, Time};
@@ -16,28 +17,29 @@ use crate::world::invariant::Broken;
 use crate::world::step::Step;
 use crate::world::{Event, EventKind, Setup, Trace, World};
 
-/// What is known of a trace, as far as it was read.
+/// An incremental checker of the invariants that depend on a run's history.
 #[derive(Clone, Debug, Default)]
 pub struct Auditor {
     read: usize,
-    /// The slots that were ever migrating.
+    /// The slots that have ever been migrating.
     opened: SlotSet,
     has_dropped: bool,
-    /// The last step or failover.
+    /// The time of the last step or failover.
     stirred_at: Time,
-    /// The first of each name.
+    /// The first violation of each invariant.
     found: Vec<Broken>,
 }
 
-/// After so long without a step or a failover, all news have spread.
+/// Returns the time without steps or failovers after which all changes have propagated.
 pub(super) fn rest(setup: &Setup) -> Span {
     Span::from_millis(setup.config.node_timeout_ms) * 4 + Span::from_secs(5)
 }
 
 impl Auditor {
-    /// All invariants that are broken up to the world's moment; it reads on where it has stopped.
+    /// Returns all violations up to the world's current time, reading only the events added since
+    /// the last call.
     pub fn broken(&mut self, world: &World, trace: &Trace) -> Vec<Broken> {
-        // What was forgotten may excuse what follows.
+        // Discarded events might justify later ones, so only the world's own checks apply.
         if trace.start() > self.read {
             return world.broken().to_vec();
         }
@@ -54,7 +56,7 @@ impl Auditor {
         [world.broken(), &self.found].concat()
     }
 
-    /// Takes an event in; the claim that it breaks, and how.
+    /// Processes an event. Returns the name and description of an invariant that it violates.
     fn take(&mut self, world: &World, event: &Event) -> Option<(&'static str, String)> {
         match &event.kind {
             EventKind::Step(step) if !step.only_waits() => {
@@ -93,7 +95,8 @@ impl Auditor {
     }
 }
 
-/// A master that keeps its slots, although a node with a good path to it knows better.
+/// Describes a master that keeps its slots although a node with a fault-free path to it knows their
+/// new owner.
 fn outdated_master(world: &World) -> Option<String> {
     let running = || world.servers().filter(|(_, _, server)| server.is_running());
     let is_good = |one: ActorId, other: ActorId| {
@@ -108,7 +111,7 @@ fn outdated_master(world: &World) -> Option<String> {
     })
 }
 
-/// Whether a node talks with a master, and knows a newer owner of its slots.
+/// Returns whether `witness` is connected to `master` and knows a newer owner of its slots.
 fn knows_better(witness: &Node, master: &Node) -> Option<bool> {
     let slot = master.own_slots().iter().next()?;
     let heir = witness.belief_about(witness.owner_of(slot).filter(|&id| id != master.id())?)?;
@@ -116,7 +119,7 @@ fn knows_better(witness: &Node, master: &Node) -> Option<bool> {
         let belief = one.belief_about(other.id());
         belief.is_some_and(|it| it.linked == Linked::Yes && it.opinion == Opinion::Ok)
     };
-    // A node takes no news of strangers, or of slots that it has open.
+    // A node ignores an UPDATE about an unknown node, or about slots that it has open.
     let listens = master.belief_about(heir.id).is_some() && master.open_slots().next().is_none();
     let is_newer = heir.config_epoch > master.config_epoch();
     Some(is_newer && listens && talks(witness, master) && talks(master, witness))

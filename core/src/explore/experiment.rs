@@ -1,5 +1,4 @@
-//! An experiment: the same thing happens to clusters of many seeds, and it is measured what it
-//! costs their clients.
+//! Measuring the cost of a scenario to clients, one seed at a time.
 
 use crate::node::{Fact, Health};
 use crate::words::{SLOT_COUNT, SlotSet, Span, Time};
@@ -9,34 +8,35 @@ use crate::world::hazard::Hazard;
 use crate::world::step::Step;
 use crate::world::{EventKind, Level, Setup, Trace, Waited, World};
 
-/// How often it is looked whether all slots are served: while they are, and while they are not.
+/// The intervals for sampling slot coverage: while all slots are served, and while some are not.
 const LOOKS: [Span; 2] = [Span::from_millis(100), Span::from_millis(10)];
 
-/// What one run has cost.
+/// The measurements of one run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Cost {
-    /// From the first step to the first replica that becomes master.
+    /// The time from the first step to the first promotion; `None` if there was none.
     pub failover: Option<Span>,
-    /// For how long some slot had no master that would take a write.
+    /// The total time during which some slot had no master accepting writes.
     pub unserved: Span,
-    /// Acknowledged writes that are gone.
+    /// The number of acknowledged writes that were lost.
     pub writes_lost: u32,
-    /// Commands of clients that ended with an error, or without an answer.
+    /// The number of workload commands that failed or got no reply.
     pub errors: u32,
+    /// The number of redirects that clients followed.
     pub redirects: u32,
-    /// Messages that nodes have sent on the bus.
+    /// The number of messages sent on the cluster bus.
     pub bus_messages: u32,
 }
 
-/// Does the steps to the cluster of a setup, and watches it for a while. Clients read and write
-/// all the time. The error says that no cluster forms, or why a step makes no sense.
+/// Applies `steps` to a new cluster under a workload, and measures it for `watch` from the first
+/// step. Fails if the cluster does not form or a step is rejected.
 pub fn measure(
     setup: &Setup,
     rate_per_second: u32,
     steps: &[Step],
     watch: Span,
 ) -> Result<Cost, String> {
-    /// Clients are at work before anything happens, so that replicas have something to lag behind.
+    /// The warm-up time of the workload, so that replicas have a stream to lag behind.
     const BEFORE: Span = Span::from_secs(3);
     const KEYS: u32 = 100;
     let mut world = World::try_formed(setup.clone()).ok_or("no cluster forms")?;
@@ -52,18 +52,18 @@ pub fn measure(
     Ok(watched.cost)
 }
 
-/// A cluster, and what it has cost since the first step.
+/// A cluster under measurement, and its cost since the first step.
 struct Watched {
     world: World,
     trace: Trace,
     begun: Time,
-    /// How many events are counted.
+    /// The number of trace events already counted.
     known: usize,
     cost: Cost,
 }
 
 impl Watched {
-    /// Does a step, and watches the cluster for as long as the step waits.
+    /// Applies a step and measures the cluster until the step completes.
     fn follow(&mut self, step: &Step) -> Result<(), String> {
         let step = self.world.begin(step, &mut self.trace);
         let [seldom, often] = LOOKS;
@@ -116,7 +116,7 @@ impl Cost {
     }
 }
 
-/// Whether each slot has a running master that takes writes.
+/// Returns whether every slot has a running master that accepts writes.
 fn is_served(world: &World) -> bool {
     let takes_writes = |node: &crate::node::Node| node.is_master() && node.health() == Health::Ok;
     let running = world.servers().filter(|(_, _, server)| server.is_running());
@@ -126,7 +126,7 @@ fn is_served(world: &World) -> bool {
         .collect();
     let count: u32 = masters.iter().map(|slots| u32::from(slots.len())).sum();
     let all = u32::from(SLOT_COUNT);
-    // Two may claim the same slot, for a while.
+    // Two masters may temporarily claim the same slot.
     let union = || masters.iter().flat_map(|slots| slots.iter()).collect::<SlotSet>().len();
     count == all || count > all && union() == SLOT_COUNT
 }

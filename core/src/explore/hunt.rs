@@ -1,10 +1,9 @@
-//! The hunt: a run in which something comes true, as short as it can be.
+//! The search for a minimal run that exhibits a property, such as a lost write.
 //!
-//! The problem: one believes in a lost write when it happens before one's eyes, in few steps.
-//! Random faults soon lose one, but among dozens of others. The idea: what comes after the loss is
-//! cut off; of the rest, everything is left out without which the same still happens; and then the
-//! pauses between the steps are made short and round. The cluster of a seed forms once, and each
-//! try begins with a copy of it.
+//! Random faults soon lose a write, but a convincing example has only a few steps. So the run is
+//! cut off after the loss, every step that is not needed to reproduce it is removed, and the pauses
+//! between the rest are shortened and rounded. The cluster of a seed is formed once, and each
+//! attempt starts from a clone.
 
 use super::auditor::rest;
 use super::quarry::{Lookout, Quarry};
@@ -15,9 +14,9 @@ use crate::words::Span;
 use crate::world::step::Step;
 use crate::world::{Level, Setup, Trace, World};
 
-/// Time is let pass in pieces, so that what comes true early is seen early.
+/// The interval at which properties are checked, so that a run can end early.
 const PIECE: Span = Span::from_millis(100);
-/// The pauses that a reader likes best, the best first.
+/// The preferred pauses between steps, best first.
 const PAUSES: [Span; 6] = [
     Span::ZERO,
     Span::from_secs(1),
@@ -26,70 +25,76 @@ const PAUSES: [Span; 6] = [
     Span::from_secs(10),
     Span::from_secs(20),
 ];
-/// To what else a pause may be rounded.
+/// The units to which other pauses may be rounded.
 const UNITS: [Span; 3] = [Span::from_secs(1), Span::from_millis(100), Span::from_millis(10)];
 
-/// The cluster of one seed, in which something is looked for.
+/// The formed cluster of one seed, from which search runs start.
 #[derive(Clone)]
 pub struct Ground {
     world: World,
 }
 
-/// Which runs of a seed are played.
+/// The strategy that generates the runs of a seed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Tactic {
-    /// Faults at random.
+    /// Random faults.
     Random,
-    /// One outage, with every order of its messages in which at most so many are late.
+    /// One outage, under every message order with at most this many delayed messages.
     Orders(u8),
 }
 
-/// What the runs of a seed have shown.
+/// The result of searching the runs of one seed.
 #[derive(Clone, Debug, Default)]
 pub struct Scouted {
-    /// What came true, and the steps before it.
+    /// Each property found, with the steps that led to it.
     pub leads: Vec<(Quarry, Vec<Act>)>,
+    /// The number of runs played.
     pub runs: u64,
+    /// The total number of events simulated.
     pub events: u64,
 }
 
-/// Something came true after so many steps, and so long after the last of them.
+/// A property that held after `done` steps, at the time `then` after the last of them.
 struct Sighting {
     quarry: Quarry,
     done: usize,
     then: Span,
 }
 
-/// A step, and how much time passes before it.
+/// A step with the pause that precedes it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Act {
+    /// The time to run before the step.
     pub pause: Span,
+    /// The step to apply.
     pub step: Step,
 }
 
-/// A run in which it comes true.
+/// A minimised run that exhibits a property.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Find {
+    /// The property exhibited.
     pub quarry: Quarry,
+    /// The steps of the run, with their pauses.
     pub acts: Vec<Act>,
-    /// How long after the last step it comes true.
+    /// The time from the last step until the property holds.
     pub then: Span,
 }
 
 impl Find {
-    /// How many faults it takes; other steps are what people do anyway.
+    /// The number of steps that are faults, as opposed to normal use.
     pub fn faults(&self) -> usize {
         self.acts.iter().filter(|act| Fault::of(&act.step).is_some()).count()
     }
 }
 
 impl Ground {
-    /// Nothing if the nodes form no cluster.
+    /// Forms the cluster; `None` if it does not form.
     pub fn new(setup: &Setup) -> Option<Ground> {
         World::try_formed(setup.clone()).map(|world| Ground { world })
     }
 
-    /// Plays the runs of the seed, until all that is wanted has come true.
+    /// Plays the seed's runs until all `wanted` properties are found or no runs remain.
     pub fn scout(&self, tactic: Tactic, wanted: &[Quarry]) -> Scouted {
         let (mut scouted, mut wanted) = (Scouted::default(), wanted.to_vec());
         let mut visit = |acts: &[Act]| {
@@ -118,7 +123,7 @@ impl Ground {
         scouted
     }
 
-    /// The least of these steps after which it comes true, if it still does.
+    /// Minimises the steps that exhibit a property; `None` if they do not exhibit it.
     pub fn shorten(&self, quarry: Quarry, acts: &[Act]) -> Option<Find> {
         let mut acts = acts.to_vec();
         let shows = |acts: &[Act]| self.shows(quarry, acts).is_some();
@@ -133,14 +138,15 @@ impl Ground {
             }
             let Sighting { done, then, .. } = self.shows(quarry, &acts)?;
             acts.truncate(done);
-            // Other pauses may make other steps needless.
+            // Changed pauses may make further steps unnecessary.
             if acts.len() == before {
                 return Some(Find { quarry, acts, then });
             }
         }
     }
 
-    /// The same steps with the best pause before the one at `place` that changes nothing.
+    /// Replaces the pause before the step at `place` with the most readable one that still exhibits
+    /// the property.
     fn with_better_pause(&self, quarry: Quarry, acts: Vec<Act>, place: usize) -> Vec<Act> {
         let pause = acts[place].pause;
         let rounded = UNITS.iter().flat_map(|unit| {
@@ -162,7 +168,8 @@ impl Ground {
     }
 }
 
-/// Plays steps and waits for what they lead to, but no longer than until all is seen.
+/// Plays the steps and lets the cluster settle, stopping early once all `wanted` properties are
+/// found.
 fn play(world: &mut World, acts: &[Act], wanted: &[Quarry]) -> Vec<Sighting> {
     let (mut trace, mut lookout) = (Trace::new(Level::Facts), Lookout::new(wanted));
     let patience = rest(world.setup()) + Span::from_secs(5);
@@ -192,7 +199,7 @@ fn play(world: &mut World, acts: &[Act], wanted: &[Quarry]) -> Vec<Sighting> {
     seen
 }
 
-/// Steps without some of them; the others keep their times.
+/// Removes the steps `from..to`; the others keep their absolute times.
 fn without(acts: &[Act], from: usize, to: usize) -> Vec<Act> {
     let mut left = acts[..from].to_vec();
     let gone: u64 = acts[from..to].iter().map(|act| act.pause.micros()).sum();

@@ -1,7 +1,7 @@
-//! Two programs that share a lock while faults fall.
+//! Two clients that compete for a lock during the fault schedule.
 //!
-//! Each tries again and again to get it, for ten seconds, and never gives it back. So one of them
-//! has it nearly always, and a lock that gets lost is soon given to the other one.
+//! Each repeatedly tries to acquire it for ten seconds and never releases it. So it is almost
+//! always held, and a lost lock is soon granted to the other client.
 
 use super::schedule::{FAULTS_FOR, Timed};
 use crate::words::{Dice, Span};
@@ -10,7 +10,7 @@ use crate::world::step::Step;
 
 const PROGRAMS: [&str; 2] = ["one", "two"];
 
-/// What the programs of a cluster's seed do.
+/// Generates the steps of the two clients for the setup's seed.
 pub(super) fn share_a_lock(setup: &Setup) -> Vec<Timed> {
     let mut dice = Dice::new(setup.seed, "lockers", 0);
     let step = |at: Span, line: String| {

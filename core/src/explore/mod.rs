@@ -1,17 +1,16 @@
-//! Exploration: many seeds of random faults, to find a run that breaks what must never break.
+//! Randomised fault injection over many seeds, to find invariant violations.
 //!
-//! A test by example shows what its author thought of. Here each seed is a cluster, a workload and
-//! a minute of faults that nobody thought of; the invariants watch every event, and after the last
-//! fault all nodes have a minute to agree. What is found is a script, [`shrink`] makes it short,
-//! and it plays in the shell like any other.
+//! Each seed determines a cluster, a workload and a minute of random faults. The invariants are
+//! checked on every event, and after the last fault all nodes have a minute to agree. A failing run
+//! is a script, which [`shrink`] minimises and the shell can play like any other.
 //!
-//! `hunt` looks for what Redis permits and nobody wants, and makes short runs of it. `odds` says
-//! how likely that was, and `experiment` what a failure costs clients.
+//! The same machinery searches for minimal runs that show a hazard, estimates how likely a hazard
+//! was, and measures what a failure costs clients.
 //!
-//! - `schedule`: the faults of a seed; `operator`: who moves slots and plans failovers meanwhile;
-//!   `lockers`: who shares a lock; `report`: what came of it; `shrink`: less of the same;
-//! - `quarry`: what a hunt is after; `plots` and `orders`: the runs that it tries; `auditor`: the
-//!   invariants that need a whole run.
+//! - A seed's schedule combines faults, an operator who migrates slots and requests failovers, and
+//!   two clients that compete for a lock.
+//! - A search looks for a property in random scenarios or in reordered messages; an auditor checks
+//!   the invariants that need a whole run.
 
 mod auditor;
 mod experiment;
@@ -42,34 +41,36 @@ pub use report::{Run, Summary};
 pub use schedule::{FAULTS_FOR, Fault, HEAL_FOR, Timed, schedule};
 pub use shrink::shrink;
 
-/// The name under which a cluster that does not agree in the end is reported.
+/// The violation name for a cluster that fails to converge after all faults have healed.
 pub const AGREEMENT: &str = "agreement-after-heal";
 
-/// The cluster of a seed: three masters with two replicas each, which take two seconds to miss a
-/// node.
+/// Returns the default setup for exploration: three masters with two replicas each, and a node
+/// timeout of two seconds.
 pub fn setup(seed: u64) -> Setup {
     let mut setup = Setup { seed, replicas: 2, ..Setup::default() };
     setup.config.node_timeout_ms = 2_000;
     setup
 }
 
-/// Plays the schedule of a cluster's seed.
+/// Generates and plays the fault schedule of the setup's seed.
 pub fn explore(setup: &Setup) -> Run {
     play(setup, &schedule(setup))
 }
 
-/// Plays a schedule to its end, and lets the cluster agree after it: on all slots but those that an
-/// operator moved, and those that a node has open. A move that is disturbed may leave a slot
-/// without an owner that all agree on; and who has a slot open takes no news of its owner, as a
-/// master does with the slots of its keys if it is started again after they went to others (Redis
-/// 7.0, `cluster.c: verifyClusterConfigWithData, clusterUpdateSlotsConfigWith`). Both last until
-/// somebody repairs it (`redis-cli --cluster fix`); Redis promises no more.
+/// Plays a schedule, then checks that the cluster converges on all slots except those that the
+/// operator migrated or that a node has open. A disturbed migration may leave a slot without an
+/// agreed owner. And a node ignores ownership updates for a slot that it has open, as a master does
+/// for the slots of its keys if it restarts after they went to other nodes (Redis 7.0, `cluster.c:
+/// verifyClusterConfigWithData,
+/// clusterUpdateSlotsConfigWith`). Both persist until repaired (`redis-cli --cluster fix`); Redis
+/// guarantees no more.
 ///
-/// If in the end they differ only on slots that nobody claims, the run has lost them. This happens
-/// to Redis, though hardly ever: the first word that a node has from a former master may be an
-/// UPDATE, and that tells it the config epoch of a replica (its new master's), but not the role. So
-/// it holds that epoch for the one of the old claims, and tells the owner of the slots that they
-/// went there. An owner to whom other slots are left stays a master, and never claims them again.
+/// If the nodes finally differ only on unclaimed slots, the run is reported as having lost slots.
+/// This also happens in Redis, though very rarely. The first message that a node receives from a
+/// former master may be an UPDATE, which conveys a replica's config epoch (its new master's) but
+/// not its role. The node takes that epoch for the one of the old claims, and tells the slots'
+/// owner that they moved there. An owner that has other slots left stays a master and never
+/// reclaims them.
 pub fn play(setup: &Setup, steps: &[Timed]) -> Run {
     let mut world = World::formed(setup.clone());
     let mut trace = Trace::new(Level::Facts);
@@ -108,7 +109,7 @@ pub fn play(setup: &Setup, steps: &[Timed]) -> Run {
     run
 }
 
-/// Whether a command was answered since then, and not with an error.
+/// Returns whether a client received a non-error reply at or after the trace position `since`.
 fn succeeded(trace: &Trace, since: usize) -> bool {
     trace.from(since).any(|event| {
         matches!(&event.kind, EventKind::Client(note)
@@ -117,7 +118,7 @@ fn succeeded(trace: &Trace, since: usize) -> bool {
     })
 }
 
-/// Lets time pass until all agree, and looks once a second.
+/// Runs until all nodes agree, checking once a second. Returns a violation at the deadline.
 fn agrees_by(
     world: &mut World,
     deadline: Time,
@@ -140,14 +141,14 @@ fn agrees_by(
     }
 }
 
-/// These slots, and those that some node has open.
+/// Returns the union of `slots` and the slots that any node has open.
 fn open_or(slots: &SlotSet, world: &World) -> SlotSet {
     let nodes = world.servers().map(|(_, _, server)| &server.node);
     let open = nodes.flat_map(|node| node.open_slots()).map(|(slot, _)| slot);
     open.chain(slots.iter()).collect()
 }
 
-/// The slots that no running node calls its own.
+/// Returns the slots that no running node claims.
 fn unclaimed(world: &World) -> impl Iterator<Item = Slot> {
     let running = world.servers().filter(|(_, _, server)| server.is_running());
     let claimed = running.flat_map(|(_, _, server)| server.node.own_slots().iter());
@@ -155,7 +156,7 @@ fn unclaimed(world: &World) -> impl Iterator<Item = Slot> {
     Slot::all().filter(move |&slot| !claimed.contains(slot))
 }
 
-/// What the trace tells of a run.
+/// Counts the faults, failovers and hazards in a trace.
 fn count(seed: u64, trace: &Trace, faults: [u32; Fault::COUNT]) -> Run {
     let hazards = Hazard::WAYS.iter().map(|&way| (way, 0)).collect();
     let mut run = Run { seed, faults, hazards, ..Run::default() };

@@ -1,7 +1,7 @@
-//! The odds: how likely it was, at each moment of a run, that it would end as it did.
+//! Estimating, for each time in a failed run, the probability of the same failure.
 //!
-//! A run shows what happened, and not whether it had to. So from each moment on, the same steps are
-//! done to copies of the cluster for which chance falls out differently.
+//! A single run does not show whether its outcome was inevitable. So the run is forked at a given
+//! time, and the remaining steps are applied to reseeded copies of the cluster.
 
 use super::auditor::rest;
 use crate::words::{Span, Time};
@@ -9,49 +9,49 @@ use crate::world::actor::Process;
 use crate::world::step::Step;
 use crate::world::{Event, EventKind, Level, Trace, World};
 
-/// After the moment at which it happened, so much later still counts.
+/// The time after the original failure within which a recurrence still counts.
 const PATIENCE: Span = Span::from_secs(5);
-/// How often it is looked whether it has happened.
+/// The interval at which the failure is checked for.
 const LOOK: Span = Span::from_millis(250);
 
-/// A run in which something happened that nobody wants.
+/// A run that contains a failure, prepared for replay with other seeds.
 pub struct Course {
     begin: World,
-    /// What people did, and when; time passes by itself.
+    /// The steps with their times, excluding those that only wait.
     deeds: Vec<(Time, Step)>,
-    /// What happened, as [`Hazard::WAYS`](crate::world::hazard::Hazard::WAYS) call it.
+    /// The failure's category, as in [`Hazard::WAYS`](crate::world::hazard::Hazard::WAYS).
     pub way: &'static str,
-    /// When it happened first.
+    /// The time of its first occurrence.
     pub at: Time,
-    /// How it is recognised, if it is no hazard of the world.
+    /// The detector for a failure that the world does not report as a hazard.
     check: Option<Check>,
 }
 
-/// Whether something has gone wrong, given a world and its full trace.
+/// A predicate that detects a failure from a world and its full trace.
 type Check = fn(&World, &Trace) -> bool;
 
-/// What people do from a moment on.
+/// The steps applied after a fork.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Then {
-    /// The same as in the run.
+    /// The remaining steps of the original run.
     AsBefore,
-    /// They repair the network and all nodes at once, and do nothing else.
+    /// An immediate repair of the network and all nodes, and nothing else.
     Repaired,
 }
 
-/// A moment of it.
+/// The state of a failed run at one time, from which it can be replayed.
 #[derive(Clone)]
 pub struct Fork {
     world: World,
-    /// Empty unless the run has a check.
+    /// The trace so far; empty unless the run has a custom check.
     trace: Trace,
-    /// How many deeds were done before.
+    /// The number of steps already applied.
     done: usize,
 }
 
 impl Course {
-    /// From the beginning of a run and all that happened in it; nothing if there was no such
-    /// trouble.
+    /// Creates the replay from a run's initial world and its trace; `None` if the trace has no
+    /// hazard.
     pub fn new(begin: World, trace: &Trace) -> Option<Course> {
         let hazards = || {
             trace.from(0).filter_map(|event| match &event.kind {
@@ -59,13 +59,14 @@ impl Course {
                 _ => None,
             })
         };
-        // A run is usually told up to what it is about; other troubles may have led to that.
+        // A run usually ends with the hazard of interest; earlier ones may have led to it.
         let (way, _) = hazards().next_back()?;
         let (_, at) = hazards().find(|(known, _)| *known == way)?;
         Some(Course { deeds: deeds_of(trace), begin, way, at, check: None })
     }
 
-    /// The same for a failure that only `check` recognises; nothing if it does not occur by `end`.
+    /// Creates the replay for a failure that only `check` detects; `None` if it does not occur by
+    /// `end`.
     pub(crate) fn checked(
         begin: World,
         (trace, end): (&Trace, Time),
@@ -84,12 +85,12 @@ impl Course {
         None
     }
 
-    /// When the first step was done: before that, nothing could go wrong.
+    /// The time of the first step, before which nothing can fail.
     pub fn begins(&self) -> Time {
         self.deeds.first().map_or(self.begin.now(), |(at, _)| *at)
     }
 
-    /// The run at these moments, the earliest first.
+    /// Returns the run's state at each of `moments`, which must be ascending.
     pub fn forks(&self, moments: &[Time]) -> Vec<Fork> {
         let (mut world, mut done) = (self.begin.clone(), 0);
         let mut trace = Trace::new(if self.check.is_some() { Level::Full } else { Level::Off });
@@ -100,19 +101,19 @@ impl Course {
         moments.iter().map(fork).collect()
     }
 
-    /// Whether the same happens with another fate from there on.
+    /// Returns whether the failure recurs when the fork is reseeded with `fate`.
     pub fn happens(&self, fork: &Fork, then: Then, fate: u64) -> bool {
         let mut world = fork.world.clone();
         let mut trace = self.check.map_or_else(|| Trace::new(Level::Facts), |_| fork.trace.clone());
         world.change_fate(fate);
-        // With other luck, the nodes notice a failure up to a node timeout later.
+        // With another seed, failure detection may take up to one node timeout longer.
         let timeout = Span::from_millis(world.setup().config.node_timeout_ms);
         let mut end = self.at + timeout + PATIENCE;
         let deeds = match then {
             Then::AsBefore => &self.deeds[fork.done..],
             Then::Repaired => {
                 repair(&mut world, &mut trace);
-                // Nothing happens to a cluster at rest.
+                // No hazard arises once the cluster has settled.
                 end = end.min(world.now() + rest(world.setup()));
                 &[]
             }
@@ -146,12 +147,12 @@ fn deeds_of(trace: &Trace) -> Vec<(Time, Step)> {
     deeds.collect()
 }
 
-/// Whether an event can change the result of a check.
+/// Returns whether an event can change the result of a check.
 fn may_matter(event: &Event) -> bool {
     matches!(event.kind, EventKind::Fact(_) | EventKind::Client(_) | EventKind::Life(_))
 }
 
-/// Ends all troubles: of the network, and of the nodes.
+/// Resumes or restarts all stopped nodes and clears all network faults.
 fn repair(world: &mut World, trace: &mut Trace) {
     let nodes = world.servers().filter_map(|(_, port, server)| match server.process {
         Process::Paused { .. } => Some(format!("$ resume {port}")),
@@ -165,7 +166,8 @@ fn repair(world: &mut World, trace: &mut Trace) {
     }
 }
 
-/// Does what is due until then; how many deeds are done.
+/// Runs until `until`, applying the steps due before then. Returns the total number of steps
+/// applied.
 fn play(
     world: &mut World,
     deeds: &[(Time, Step)],

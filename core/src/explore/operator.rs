@@ -1,13 +1,14 @@
-//! The operator: somebody who moves slots and plans failovers while faults fall.
+//! A simulated operator that migrates slots and requests failovers during the fault schedule.
 //!
-//! The problem: faults alone never open a slot nor promote a healthy replica, and on those paths
-//! two rights to one slot meet. The idea: beside the faults works somebody who knows no fear. Slots
-//! are moved in the order of `redis-cli --cluster reshard` (Redis 7.0, `redis-cli.c:
-//! clusterManagerMoveSlot`): IMPORTING at the target, MIGRATING at the source, MIGRATE, NODE at the
-//! target, NODE at the source; but with pauses, several at a time; some are never ended, and some
-//! are called off half-way (STABLE at both ends), wherever the keys are by then. Like redis-cli it
-//! gives a move up at its first error, which only the player of the schedule can see: the steps of
-//! a move carry its number. And nodes are told to fail over, in all three forms.
+//! Faults alone never open a slot or promote a healthy replica, yet those are the paths on which
+//! two claims to a slot conflict. So an operator works alongside the faults, regardless of them.
+//! Slots are migrated in the order of `redis-cli --cluster reshard` (Redis 7.0,
+//! `redis-cli.c: clusterManagerMoveSlot`): IMPORTING at the target, MIGRATING at the source,
+//! MIGRATE, NODE at the target, NODE at the source. But there are pauses and concurrent migrations;
+//! some are never finished, and some are cancelled half-way (STABLE at both ends), wherever the
+//! keys are by then. Like redis-cli, the operator abandons a migration at its first error. Errors
+//! show only when the schedule is played, so each step carries its migration's number. The operator
+//! also sends CLUSTER FAILOVER in all three forms.
 
 use super::schedule::{FAULTS_FOR, Fault, Timed};
 use crate::words::{Dice, NodeId, Slot, Span};
@@ -17,33 +18,33 @@ use crate::world::setup::slots_of;
 use crate::world::step::{ClientName, Port, Step};
 use crate::world::{Setup, World};
 
-/// The keys of the workload; only slots with such keys are moved.
+/// The number of workload keys; only their slots are migrated.
 pub(super) const KEYS: u32 = 50;
-/// How many moves are open at a time, at most.
+/// The maximum number of concurrent migrations.
 const OPEN_MAX: usize = 3;
 
-/// What the operator does with a step.
+/// The purpose of one of the operator's steps.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Deed {
     pub fault: Fault,
-    /// The move that it belongs to, if it is part of one.
+    /// The migration that the step belongs to, if any.
     pub part: Option<Part>,
 }
 
-/// A part of a slot's move; after an error the rest of the move is not done.
+/// The identity of a slot migration; after an error its remaining steps are skipped.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Part {
     pub number: u32,
     pub slot: Slot,
 }
 
-/// A slot on its way.
+/// A slot migration in progress.
 struct Move {
     number: u32,
     key: KeyNumber,
     from: Node,
     to: Node,
-    /// How many of its steps were taken.
+    /// The number of its steps already generated.
     stage: usize,
 }
 
@@ -53,7 +54,7 @@ struct Node {
     id: NodeId,
 }
 
-/// Somebody who acts at random moments.
+/// The generator of the operator's random actions.
 struct Operator {
     dice: Dice,
     masters: usize,
@@ -62,7 +63,7 @@ struct Operator {
     begun: u32,
 }
 
-/// What the operator of a cluster's seed does while faults fall.
+/// Generates the operator's steps for the setup's seed.
 pub(super) fn operate(setup: &Setup) -> Vec<Timed> {
     let mut operator = Operator::new(setup);
     let mut steps = Vec::new();
@@ -76,7 +77,7 @@ pub(super) fn operate(setup: &Setup) -> Vec<Timed> {
 
 impl Operator {
     fn new(setup: &Setup) -> Operator {
-        // Ids are drawn when the nodes are made, so a world that nobody runs knows them.
+        // Node IDs are sampled at creation, so a world that is never run already has them.
         let world = World::new(setup.clone());
         let nodes = world.servers().map(|(_, port, server)| Node { port, id: server.node.id() });
         Operator {
@@ -103,7 +104,7 @@ impl Operator {
         vec![Timed { at, step, deed: Some(Deed { fault, part: None }) }]
     }
 
-    /// The next step of a move, or all that are left.
+    /// Advances a random migration by one step, or by all its remaining steps.
     fn move_on(&mut self, setup: &Setup, at: Span) -> Vec<Timed> {
         if self.open.is_empty() || self.open.len() < OPEN_MAX && self.dice.below(4) == 0 {
             let begun = self.begin(setup);
@@ -125,7 +126,8 @@ impl Operator {
         steps
     }
 
-    /// A slot of a random key goes from the shard that had it first to another.
+    /// Starts a migration of a random key's slot between its original shard and another, usually
+    /// away from the original.
     fn begin(&mut self, setup: &Setup) -> Move {
         let key = self.dice.below(u64::from(KEYS)) as KeyNumber;
         let slot = u64::from(key_slot(key).number());
@@ -144,7 +146,7 @@ impl Operator {
         Move { number: self.begun, key, from, to, stage: 0 }
     }
 
-    /// The first master of a shard, or sometimes one of its first replicas.
+    /// Picks a node of a shard: usually its original master, sometimes a replica.
     fn member(&mut self, shard: usize) -> Node {
         let size = self.nodes.len() / self.masters;
         let place = match self.dice.below(3) {

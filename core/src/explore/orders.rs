@@ -1,14 +1,14 @@
-//! Other orders of the messages of one run: all of them, within a bound.
+//! Exhaustive, delay-bounded exploration of the message orders of one run.
 //!
-//! The problem: a race needs one certain message to come late, and chance seldom picks it. The idea
-//! (delay-bounded scheduling: Emmi, Qadeer and Rakamaric 2011): play the run, and note each message
-//! between nodes that changed something. Then play it once for each of them, in which this message
-//! is late, so that the messages on all other paths overtake it. Do the same with the later
-//! messages of each new run, until the bound is reached.
+//! A race needs one particular message to be late, which random delays rarely achieve. This is
+//! delay-bounded scheduling (Emmi, Qadeer and Rakamaric 2011): play the run and record each message
+//! between nodes that changed state. Then replay it once per such message, delaying that message so
+//! that those on all other paths overtake it. Repeat with the later messages of each new run until
+//! the bound is reached.
 //!
-//! A delay is two ordinary steps: the path gets slow just before the message leaves, and normal
-//! when it would have arrived, because TCP may hold it until then. So every order is a script that
-//! anybody can play.
+//! A delay is two ordinary steps: the path is slowed just before the message is sent, and restored
+//! when it would have arrived, because TCP may hold it until then. So every order is a playable
+//! script.
 
 use super::hunt::Act;
 use crate::words::{ActorId, Span};
@@ -17,8 +17,8 @@ use crate::world::{EventKind, Level, Trace, World};
 
 const TICK: Span = Span::from_micros(1);
 
-/// Shows `visit` a plot, and each of its orders with at most `bound` late messages, until it says
-/// that it has seen enough. No step of the plot may let time pass.
+/// Calls `visit` with the scenario and each variant with at most `bound` delayed messages, until it
+/// returns true. No step of the scenario may advance time.
 pub(super) fn each(begin: &World, plot: &[Act], bound: u8, mut visit: impl FnMut(&[Act]) -> bool) {
     let mut orders = vec![(Span::ZERO, plot.to_vec())];
     for delays in 0..=bound {
@@ -29,7 +29,7 @@ pub(super) fn each(begin: &World, plot: &[Act], bound: u8, mut visit: impl FnMut
     }
 }
 
-/// The plots in which one more message is late, each with the time at which it leaves.
+/// Returns the variants that delay one more message, each with that message's send time.
 fn one_more(begin: &World, acts: &[Act], after: Span) -> Vec<(Span, Vec<Act>)> {
     let (usual, late) =
         (begin.setup().delay, Span::from_millis(begin.setup().config.node_timeout_ms));
@@ -45,7 +45,8 @@ fn one_more(begin: &World, acts: &[Act], after: Span) -> Vec<(Span, Vec<Act>)> {
     delayed.collect()
 }
 
-/// The messages that change something and are not late yet: when, from, to, and until when.
+/// Returns the state-changing messages not yet delayed: send time, sender, receiver and arrival
+/// time.
 fn news(begin: &World, acts: &[Act], late: Span) -> Vec<(Span, Port, Port, Span)> {
     let (mut world, mut trace) = (begin.clone(), Trace::new(Level::Full));
     for Act { pause, step } in acts {
@@ -66,7 +67,7 @@ fn news(begin: &World, acts: &[Act], late: Span) -> Vec<(Span, Port, Port, Span)
     news
 }
 
-/// Adds a step at a time; the others keep theirs.
+/// Inserts a step at the time `pause` from the start; the others keep their times.
 fn insert(acts: &mut Vec<Act>, mut pause: Span, step: Step) {
     let mut place = 0;
     while let Some(act) = acts.get_mut(place) {

@@ -1,8 +1,8 @@
-//! Plots: what the hunt lets happen to the cluster of a seed.
+//! The fault scenarios that a search plays for each seed.
 //!
-//! The problem: a minute of faults all over the cluster reaches much, but seldom what needs three
-//! faults on the same few nodes. The idea: each seed also has short plots in which everything
-//! happens to one shard. No plot knows what is looked for.
+//! A minute of faults across the whole cluster covers much, but rarely hits the same few nodes with
+//! three faults. So each seed also has short scenarios confined to one shard. No scenario depends
+//! on the property being searched for.
 
 use super::hunt::Act;
 use super::schedule::{FAULTS_FOR, among, schedule};
@@ -11,12 +11,12 @@ use crate::world::Setup;
 use crate::world::setup::slots_of;
 use crate::world::step::{Port, Step};
 
-/// How many short plots a seed has.
+/// The number of short scenarios per seed.
 const SHORT_PLOTS: u32 = 6;
 const WORKLOAD: &str = "$ workload 20/s keys 50";
 
-/// The plots of a seed, the shortest first. A program that waits for a lock lets time pass, so
-/// locks are shared in a plot of their own.
+/// Returns the scenarios of a seed, shortest first. Lock commands advance time, so the lock clients
+/// get a scenario of their own.
 pub(super) fn random(setup: &Setup) -> Vec<Vec<Act>> {
     let is_of_locker = |step: &Step| matches!(step, Step::Client { .. } | Step::Command { .. });
     let is_workload = |step: &Step| matches!(step, Step::Workload { .. });
@@ -24,14 +24,15 @@ pub(super) fn random(setup: &Setup) -> Vec<Vec<Act>> {
     short.chain([long(setup, is_of_locker), long(setup, is_workload)]).collect()
 }
 
-/// Clients are at work, and one master is away for a while.
+/// Returns a scenario with a workload and a temporary outage of one master.
 pub(super) fn one_outage(setup: &Setup) -> Vec<Act> {
     let mut dice = Dice::new(setup.seed, "outage", 0);
     let master = setup.first_port + dice.below(setup.masters.into()) as u16;
     [at_once(WORKLOAD)].into_iter().chain(outage(setup, master, &mut dice)).collect()
 }
 
-/// The minute of faults, without the operator and some other steps.
+/// Returns the one-minute fault schedule without the operator's steps and those matching
+/// `is_left_out`.
 fn long(setup: &Setup, is_left_out: fn(&Step) -> bool) -> Vec<Act> {
     let mut before = Span::ZERO;
     let steps = schedule(setup).into_iter();
@@ -43,8 +44,8 @@ fn long(setup: &Setup, is_left_out: fn(&Step) -> bool) -> Vec<Act> {
     acts.collect()
 }
 
-/// The network fails between the nodes of a shard and one other master. A client uses the shard,
-/// and then its master is away for a while.
+/// Returns a scenario with network faults among one shard and one other master, then a write and a
+/// read, then an outage of the shard's master.
 fn in_one_shard(setup: &Setup, number: u32) -> Vec<Act> {
     let mut dice = Dice::new(setup.seed, "plot", number);
     let shard = dice.below(setup.masters.into()) as u16;
@@ -59,7 +60,7 @@ fn in_one_shard(setup: &Setup, number: u32) -> Vec<Act> {
     acts
 }
 
-/// A client writes a key of a shard, and another one reads it from the shard's last node.
+/// Returns steps that write a key of a shard and read it from the shard's last node.
 fn write_and_read(setup: &Setup, shard: u16) -> [Act; 3] {
     let (first, last) = slots_of(shard, setup.masters).expect("the shard is one of the cluster");
     let is_own =
@@ -71,7 +72,7 @@ fn write_and_read(setup: &Setup, shard: u16) -> [Act; 3] {
         .map(|line| at_once(&line))
 }
 
-/// A node goes away, and comes back within three node timeouts.
+/// Returns steps that take a node down and bring it back within about three node timeouts.
 fn outage(setup: &Setup, node: u16, dice: &mut Dice) -> [Act; 2] {
     let ports = setup.first_port..setup.first_port + setup.nodes();
     let others: String =

@@ -1,4 +1,4 @@
-//! What a hunt is after, and the lookout that sees it come true.
+//! The properties that a search looks for, and the checker that detects them.
 
 use std::fmt;
 use std::str::FromStr;
@@ -11,24 +11,32 @@ use crate::world::condition::Condition;
 use crate::world::hazard::{Hazard, LostHow};
 use crate::world::{EventKind, Trace, World};
 
-/// What to look for.
+/// A property to search for in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum Quarry {
+    /// An acknowledged write is lost because the slot's new owner lacks it.
     LostInFailover,
+    /// A write acknowledged by a superseded master is lost.
     LostInMinority,
+    /// An acknowledged write is lost because its master restarts without its data.
     EmptyMaster,
+    /// Two masters serve the same slot at once.
     TwoMasters,
+    /// A read returns an older value than one acknowledged before it.
     StaleRead,
+    /// A replica returns a value that its master has already replaced.
     StaleReplica,
+    /// Two clients hold the same lock.
     LockHeldTwice,
-    /// Any invariant is broken.
+    /// Any invariant is violated.
     Invariant,
+    /// This condition holds.
     Condition(Condition),
 }
 
 impl Quarry {
-    /// What Redis permits and nobody wants.
+    /// The properties that are hazards: anomalies that Redis permits.
     pub const HAZARDS: [Quarry; 7] = [
         Quarry::LostInFailover,
         Quarry::LostInMinority,
@@ -39,7 +47,7 @@ impl Quarry {
         Quarry::LockHeldTwice,
     ];
 
-    /// The hazard that an event is, if it is one.
+    /// Returns the property for a hazard event; `None` for other events.
     pub fn of(event: &EventKind) -> Option<Quarry> {
         let EventKind::Hazard(hazard) = event else { return None };
         Some(match **hazard {
@@ -55,7 +63,7 @@ impl Quarry {
         })
     }
 
-    /// The name of its kind.
+    /// The property's identifier, such as `two-masters`; `condition` for any condition.
     pub const fn name(self) -> &'static str {
         match self {
             Quarry::LostInFailover => "lost-in-failover",
@@ -71,7 +79,7 @@ impl Quarry {
     }
 }
 
-/// One word, which can be the name of a file.
+/// Formats the property as one word, usable as a file name.
 impl fmt::Display for Quarry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -105,7 +113,7 @@ impl From<Quarry> for String {
     }
 }
 
-/// Watches one run.
+/// An incremental checker of properties over one run.
 pub(super) struct Lookout {
     wanted: Vec<Quarry>,
     read: usize,
@@ -117,7 +125,7 @@ impl Lookout {
         Lookout { wanted: wanted.to_vec(), read: 0, auditor: Auditor::default() }
     }
 
-    /// What has come true since the last look. Each is told once.
+    /// Returns the wanted properties found since the last call. Each is reported once.
     pub(super) fn look(&mut self, world: &World, trace: &Trace) -> Vec<Quarry> {
         let news = trace.from(std::mem::replace(&mut self.read, trace.len()));
         let hazards: Vec<Quarry> = news.filter_map(|event| Quarry::of(&event.kind)).collect();

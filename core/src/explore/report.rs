@@ -1,49 +1,59 @@
-//! What many runs have shown: of each seed one [`Run`], of all of them a [`Summary`] with a table.
+//! Exploration results: a [`Run`] for each seed, and a [`Summary`] table for all of them.
 
 use std::fmt;
 
 use super::schedule::Fault;
 use crate::world::invariant::Broken;
 
-/// What came of one seed.
+/// The result of exploring one seed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Run {
+    /// The seed of the run.
     pub seed: u64,
-    /// The invariants that were broken; it must stay empty.
+    /// The invariant violations; empty in a correct run.
     pub broken: Vec<Broken>,
-    /// How often each fault took place, in the order of [`Fault::all`]; what an operator wanted and
-    /// did not get is not counted.
+    /// The count of each fault, in the order of [`Fault::all`]. Failed operator commands are not
+    /// counted.
     pub faults: [u32; Fault::COUNT],
-    /// Steps that made no sense when their time came.
+    /// The number of steps that were rejected.
     pub refused: u32,
-    /// How many replicas won an election.
+    /// The number of promotions of a replica.
     pub failovers: u32,
-    /// Whether in the end all agree, but on slots that nobody claims any more.
+    /// Whether the nodes finally agree except on slots that no node claims any more.
     pub has_lost_slots: bool,
+    /// The number of workload writes that were acknowledged.
     pub writes_acknowledged: u64,
-    /// How often each hazard came true, in the order of [`crate::world::hazard::Hazard::WAYS`].
+    /// The count of each hazard category, in the order of [`crate::world::hazard::Hazard::WAYS`].
     pub hazards: Vec<(&'static str, u32)>,
+    /// The digest of the run.
     pub digest: u64,
 }
 
-/// What came of many seeds.
+/// The aggregated results of exploring many seeds.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Summary {
+    /// The number of runs.
     pub runs: u64,
-    /// Runs in which at least one failover ended.
+    /// The number of runs with at least one completed failover.
     pub with_failover: u64,
+    /// The total number of failovers.
     pub failovers: u64,
     /// The seeds in which slots were lost.
     pub lost_slots: Vec<u64>,
+    /// The total number of rejected steps.
     pub refused: u64,
+    /// The total number of acknowledged workload writes.
     pub writes_acknowledged: u64,
+    /// The total count of each fault, in the order of `Fault::all`.
     pub faults: [u64; Fault::COUNT],
+    /// The total count of each hazard category.
     pub hazards: Vec<(&'static str, u64)>,
-    /// The seeds that broke something, with what they broke.
+    /// All invariant violations, each with its seed.
     pub broken: Vec<(u64, Broken)>,
 }
 
 impl Summary {
+    /// Adds the result of one seed.
     pub fn add(&mut self, run: &Run) {
         self.runs += 1;
         self.with_failover += u64::from(run.failovers > 0);

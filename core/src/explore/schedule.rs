@@ -1,11 +1,10 @@
-//! A schedule: faults at random moments, and then their end.
+//! Random fault schedules.
 //!
-//! The idea: a minute of faults drawn from one seed, each a step of the ordinary grammar, so that a
-//! run that breaks something is a script that anybody can play. What is drawn keeps to what makes
-//! sense at that moment (a dead node is not killed again), so that few steps are refused, and at
-//! most [`AWAY_MAX`] nodes are away at a time, so that the cluster mostly has a majority and
-//! elections end. Then everything heals, everybody is started again, and a minute follows in which
-//! nothing happens.
+//! A schedule is a minute of faults generated from one seed. Each is an ordinary step, so a failing
+//! run is a playable script. The generator tracks the nodes' state (a dead node is not killed
+//! again), so that few steps are rejected. At most [`AWAY_MAX`] nodes are down at once, so that the
+//! cluster usually has a majority and elections complete. Then all faults are healed, all nodes are
+//! restarted, and a quiet minute follows.
 
 use super::lockers::share_a_lock;
 use super::operator::{self, Deed};
@@ -13,51 +12,76 @@ use crate::words::{Dice, Span};
 use crate::world::step::{Data, MessageKind, Offset, Party, Port, Step, Way};
 use crate::world::{Setup, step};
 
-/// How long faults fall.
+/// The duration of the fault injection phase.
 pub const FAULTS_FOR: Span = Span::from_secs(60);
-/// How long the cluster has to agree after the last fault has healed.
+/// The time allowed for the cluster to converge after the last fault has healed.
 pub const HEAL_FOR: Span = Span::from_secs(60);
-/// How many nodes are killed, crashed or paused at a time, at most.
+/// The maximum number of nodes killed, crashed or paused at once.
 const AWAY_MAX: usize = 2;
 
-/// What happens, and when, from the founding of the cluster on.
+/// A step of a schedule, with its time.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Timed {
+    /// The time of the step, counted from cluster formation.
     pub at: Span,
+    /// The step to apply.
     pub step: Step,
-    /// What the operator wants with it, if it is the operator's.
+    /// The step's purpose, if it comes from the operator.
     pub deed: Option<Deed>,
 }
 
-/// The kinds of fault, for the table that shows how often each fired.
+/// The kinds of injected faults, repairs and operator actions, as counted in reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Fault {
+    /// A process is killed.
     Kill,
+    /// A machine crashes.
     Crash,
+    /// A node restarts with its saved data.
     RestartKeep,
+    /// A node restarts without its data.
     RestartEmpty,
+    /// A process is paused.
     Pause,
+    /// A paused process is resumed.
     Resume,
+    /// One direction of a path is cut.
     CutOneWay,
+    /// Both directions of a path are cut.
     CutBothWays,
+    /// The network is partitioned.
     Partition,
+    /// The path between two nodes is healed.
     HealLink,
+    /// All paths are healed.
     HealAll,
+    /// A path is slowed.
     Slow,
+    /// One type of message is dropped on a path.
     Drop,
+    /// All message filters are removed.
     Undrop,
+    /// A node's clock is shifted.
     Clock,
+    /// A node's next election delay is forced.
     Roll,
+    /// The operator sends CLUSTER SETSLOT IMPORTING or MIGRATING.
     OpenSlot,
+    /// The operator sends MIGRATE.
     Migrate,
+    /// The operator sends CLUSTER SETSLOT NODE.
     GiveSlot,
+    /// The operator sends CLUSTER SETSLOT STABLE.
     CloseSlot,
+    /// The operator sends CLUSTER FAILOVER.
     Failover,
+    /// The operator sends CLUSTER FAILOVER FORCE.
     FailoverForce,
+    /// The operator sends CLUSTER FAILOVER TAKEOVER.
     Takeover,
 }
 
-/// One kind of fault, its name, how often it is drawn among all, and how it is made.
+/// A fault kind with its name, sampling weight and generator.
 type Row = (Fault, &'static str, u64, fn(&mut Draw) -> Option<Step>);
 
 const ROWS: &[Row] = &[
@@ -77,7 +101,7 @@ const ROWS: &[Row] = &[
     (Fault::Undrop, "drop none", 3, |_| Some(Step::Undrop)),
     (Fault::Clock, "clock", 2, clock),
     (Fault::Roll, "roll", 2, roll),
-    // These are never drawn: the operator acts at its own pace.
+    // Weight 0: these come from the operator, which has its own schedule.
     (Fault::OpenSlot, "open a slot", 0, |_| None),
     (Fault::Migrate, "migrate keys", 0, |_| None),
     (Fault::GiveSlot, "give a slot", 0, |_| None),
@@ -88,18 +112,20 @@ const ROWS: &[Row] = &[
 ];
 
 impl Fault {
+    /// The number of fault kinds.
     pub const COUNT: usize = ROWS.len();
 
-    /// All kinds, in the order of the table.
+    /// Iterates over all fault kinds, in report order.
     pub fn all() -> impl Iterator<Item = Fault> {
         ROWS.iter().map(|&(fault, ..)| fault)
     }
 
+    /// The fault's name in reports.
     pub fn name(self) -> &'static str {
         ROWS.iter().find(|(fault, ..)| *fault == self).map_or("", |&(_, name, ..)| name)
     }
 
-    /// The kind of a step that is not the operator's; `None` if it is no fault.
+    /// Returns the fault kind of a step; `None` for other steps, including the operator's commands.
     pub fn of(step: &Step) -> Option<Fault> {
         Some(match step {
             Step::Kill(_) => Fault::Kill,
@@ -123,7 +149,8 @@ impl Fault {
     }
 }
 
-/// The schedule of a seed: the workload, a minute of faults beside an operator, and their end.
+/// Generates the schedule of a seed: the workload, a minute of faults alongside the operator and
+/// the lock clients, and the final repairs.
 pub fn schedule(setup: &Setup) -> Vec<Timed> {
     let workload = Step::Workload { rate_per_second: 20, keys: operator::KEYS };
     let mut steps = vec![Timed { at: Span::ZERO, step: workload, deed: None }];
@@ -147,7 +174,7 @@ pub fn schedule(setup: &Setup) -> Vec<Timed> {
     steps
 }
 
-/// So many faults of the paths between these nodes.
+/// Generates `count` network faults on the paths between `nodes`.
 pub(super) fn among(nodes: Vec<Port>, count: u64, dice: Dice) -> Vec<Step> {
     const KINDS: [fn(&mut Draw) -> Option<Step>; 4] =
         [|draw| draw.cut(Way::OneWay), |draw| draw.cut(Way::BothWays), slow, drop_kind];
@@ -155,14 +182,14 @@ pub(super) fn among(nodes: Vec<Port>, count: u64, dice: Dice) -> Vec<Step> {
     (0..count).filter_map(|_| pick(&mut draw.dice, &KINDS)?(&mut draw)).collect()
 }
 
-/// What is known of the nodes while a schedule is drawn.
+/// The state of the fault generator: its RNG and the faults in effect.
 struct Draw {
     dice: Dice,
     nodes: Vec<Port>,
     dead: Vec<Port>,
     paused: Vec<Port>,
     cuts: Vec<(Party, Party)>,
-    /// Microseconds by which each clock is ahead.
+    /// The offset of each node's clock, in microseconds.
     clocks: Vec<i64>,
 }
 
@@ -178,7 +205,8 @@ impl Draw {
         Draw { dice, nodes, dead: Vec::new(), paused: Vec::new(), cuts: Vec::new(), clocks }
     }
 
-    /// Between two faults: mostly seconds, so that failovers can end; sometimes hardly anything.
+    /// Samples the pause between two faults: usually seconds, so that failovers can complete, but
+    /// sometimes very short.
     fn pause_between(&mut self) -> Span {
         match self.dice.below(4) {
             0 => Span::from_micros(self.dice.below(300_000)),
@@ -198,7 +226,7 @@ impl Draw {
         None
     }
 
-    /// Takes in what a step changes.
+    /// Updates the tracked faults for a generated step.
     fn know(&mut self, step: &Step) {
         match step {
             Step::Kill(node) | Step::Crash(node) => {
@@ -220,7 +248,7 @@ impl Draw {
         }
     }
 
-    /// The steps after which nothing is broken any more.
+    /// Returns the steps that undo all faults still in effect.
     fn ends(&self) -> Vec<Step> {
         let restart = |&node: &Port| Step::Restart { node, data: Data::Keep };
         let right = self
@@ -237,7 +265,7 @@ impl Draw {
             .collect()
     }
 
-    /// A node that runs, unless too many are away already.
+    /// Picks a running node; `None` if too many are already down.
     fn victim(&mut self) -> Option<Port> {
         if self.dead.len() + self.paused.len() >= AWAY_MAX {
             return None;
@@ -261,7 +289,7 @@ impl Draw {
         Some((from, pick(&mut self.dice, &others)?))
     }
 
-    /// Two different nodes, as the ends of a path.
+    /// Picks two distinct nodes as the ends of a path.
     fn path(&mut self) -> Option<(Party, Party)> {
         self.pair().map(|(from, to)| (from.into(), to.into()))
     }
@@ -276,7 +304,7 @@ fn pick<T: Copy>(dice: &mut Dice, from: &[T]) -> Option<T> {
     from.get(place).copied()
 }
 
-/// One or two nodes apart from all others.
+/// Generates a partition that isolates one or two nodes.
 fn partition(draw: &mut Draw) -> Option<Step> {
     let (one, other) = draw.pair()?;
     let few = if draw.dice.below(2) == 0 { vec![one] } else { vec![one, other] };

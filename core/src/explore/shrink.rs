@@ -1,21 +1,20 @@
-//! Shrinking: the least steps that still lead to the same.
+//! Shrinking: minimising the steps that reproduce a failure.
 //!
-//! The rule: leave out a run of steps; if the same still comes of it, they are left out for good.
-//! Begin with half of the steps and end with single ones (the idea of delta debugging, Zeller and
-//! Hildebrandt 2002).
+//! A range of steps is removed, and stays removed if the failure still reproduces. Ranges start at
+//! half of the steps and end with single steps (delta debugging, Zeller and Hildebrandt 2002).
 
 use super::play;
 use super::schedule::{FAULTS_FOR, Timed};
 use crate::world::Setup;
 
-/// The same schedule without what it does not need to break the invariant `name`. The steps that
-/// end all faults stay, or the last claim would be broken by them.
+/// Removes the steps that are not needed to violate the invariant `name`. The final repair steps
+/// are kept, since the agreement check would fail without them.
 pub fn shrink(setup: &Setup, steps: &[Timed], name: &str) -> Vec<Timed> {
     let breaks = |steps: &[Timed]| play(setup, steps).broken.iter().any(|one| one.name == name);
     least(steps, without, breaks)
 }
 
-/// The steps without all that is not needed to lead to the same.
+/// Minimises `steps` by removing ranges for as long as `leads_to_the_same` holds.
 pub(super) fn least<T: Clone>(
     steps: &[T],
     without: impl Fn(&[T], usize, usize) -> Vec<T>,
@@ -39,7 +38,7 @@ pub(super) fn least<T: Clone>(
     kept
 }
 
-/// A schedule without some of its steps; those that end all faults stay.
+/// Removes the steps `from..to` from a schedule, except the final repair steps.
 fn without(steps: &[Timed], from: usize, to: usize) -> Vec<Timed> {
     let left_out = |place: usize| (from..to).contains(&place) && steps[place].at < FAULTS_FOR;
     let kept = steps.iter().enumerate().filter(|&(place, _)| !left_out(place));

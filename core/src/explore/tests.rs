@@ -1,4 +1,5 @@
-//! Nothing breaks; and each claim breaks as soon as the rule behind it does.
+//! Tests that no seed violates an invariant, and that each invariant fails when its rule is
+//! disabled.
 
 use super::*;
 use crate::node::BrokenRule;
@@ -43,7 +44,7 @@ fn each_claim_breaks_with_its_rule() {
     }
 }
 
-/// Two replicas of one master that hear late of each other ask for votes in the same epoch.
+/// Two replicas of one master with a slow link between them request votes in the same epoch.
 #[test]
 fn a_voter_that_forgets_its_vote_votes_twice() {
     let lines = [

@@ -1,4 +1,4 @@
-//! What a lab answers: plain data for serde.
+//! Lab protocol responses: plain serializable data.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,14 +15,16 @@ use crate::view::{
 };
 use crate::words::Span;
 
-/// One answer, with the number of its question.
+/// A response to a lab request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Response {
+    /// The id of the request.
     pub id: u64,
+    /// The payload.
     pub answer: Answer,
 }
 
-/// An answer; or if it could not be done, the hint that says what to do instead.
+/// A response payload, or a hint that explains why the request was rejected.
 pub(super) type Answered = Result<Answer, String>;
 
 impl Response {
@@ -31,206 +33,237 @@ impl Response {
     }
 }
 
-/// What can be answered.
+/// The payload of a lab response.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Answer {
+    /// The hashslot version.
     Version {
         version: String,
     },
+    /// The built-in lessons.
     Lessons(Vec<Shelved>),
+    /// A lesson or run was opened.
     Opened {
         lesson: Arc<Lesson>,
-        /// Its id, if it comes with the program.
+        /// The lesson's id, if it is built in.
         id: Option<String>,
-        /// What its progress is kept under: its id, or for a text of one's own `own-` and its
-        /// checksum.
+        /// The storage key for the learner's progress: the id, or `own-` and a checksum for a
+        /// custom text.
         key: String,
         shown: Box<Shown>,
-        /// What differs from what was shared, if it came by a link.
+        /// A notice for the user, such as how the run differs from the one that was shared by link.
         note: Option<String>,
     },
+    /// The updated view state.
     Shown(Box<Shown>),
-    /// A line was done.
+    /// A line was executed: its output, and the updated view state.
     Did {
         printed: Vec<String>,
-        /// The node at which the following client (`redis-cli -c`) stands now.
+        /// The port of the node that the `redis-cli -c` client is now connected to.
         cli_at: u16,
         shown: Box<Shown>,
     },
-    /// The chain of causes, effect first.
+    /// A causal chain, effect first.
     Why(Vec<Reason>),
+    /// Every node's view of the cluster.
     Beliefs(Vec<Beliefs>),
+    /// The filtered event list.
     Events(EventList),
+    /// The slot map.
     Slots(SlotMap),
+    /// The writes view.
     Writes(Writes),
-    /// A text that opens as this very lab: what stands behind the `#` of a link.
+    /// The lab encoded as a URL fragment, from which it can be restored.
     Link {
         text: String,
     },
-    /// A run as a text, and how a file of it may be called.
+    /// A saved run: a suggested file name and its contents.
     Saved {
         file: String,
         text: String,
     },
-    /// A lesson or a run with mistakes, each as it is printed.
+    /// The lesson or run could not be opened; holds the rendered diagnostics.
     Broken {
         diagnostics: Vec<String>,
     },
-    /// It could not be done; the hint says what to do instead.
+    /// The request was rejected; `hint` says what to do instead.
     Refused {
         hint: String,
     },
 }
 
-/// A lesson that comes with the program.
+/// The index entry of a built-in lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Shelved {
+    /// The lesson's id, as used in commands and links.
     pub id: String,
+    /// The lesson's title.
     pub title: String,
+    /// A one-sentence summary.
     pub about: String,
+    /// The estimated duration, in minutes.
     pub minutes: u32,
 }
 
-/// One line of a chain of causes.
+/// One link of a causal chain, described for display.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Reason {
+    /// The event.
     pub told: Told,
-    /// The function of Redis that decided it, as FIDELITY.md names it.
+    /// The Redis function that decided the event, as named in FIDELITY.md.
     pub rule: Option<String>,
-    /// What was, together with it, the reason for the line above.
+    /// Contributing events, such as a second vote or another failure report.
     pub also: Vec<Told>,
 }
 
-/// All that is shown at one moment.
+/// Everything that a front end renders for one instant.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Shown {
+    /// The displayed time, since the cluster was formed.
     pub elapsed: Span,
-    /// The present: how far there is something to see.
+    /// The present: the time up to which the run has been simulated.
     pub present: Span,
-    /// Whether nothing is left to be shown before the present.
+    /// Whether the present is displayed, with no later event left to show.
     pub is_present: bool,
+    /// The nodes, slot owners and network faults.
     pub stage: Stage,
+    /// Which messages are displayed.
     pub traffic: Traffic,
-    /// What just happened.
+    /// The displayed event, if any.
     pub now: Option<Told>,
-    /// The message that brought it.
+    /// The message behind the displayed event.
     pub arrow: Option<Arrow>,
-    /// How much time went by, if what is shown follows on what was shown before.
+    /// The time since the previously displayed instant, if this one continues from it.
     pub passed: Option<Span>,
-    /// The messages that were under way in that time, as far as they are shown.
+    /// The messages in transit during `passed`, filtered by `traffic`.
     pub flights: Vec<Flight>,
-    /// The last fault before the moment, and how long ago it was.
+    /// The last fault step before the displayed time, and how long ago it was.
     pub since_fault: Option<(String, Span)>,
+    /// The milestones on the timeline.
     pub marks: Vec<Mark>,
+    /// The lesson's progress.
     pub lesson: Arc<LessonState>,
-    /// The runs side by side, the lesson's own first.
+    /// All branches of the session, the lesson's main run first.
     pub lanes: Vec<Lane>,
-    /// Whether this is the end of a whole minute in which nothing happened.
+    /// Whether this is the end of a simulated minute without a milestone.
     pub is_idle: bool,
-    /// All nodes there are, whoever looks.
+    /// The ports of all nodes, regardless of the viewpoint.
     pub ports: Vec<u16>,
-    /// The clients that have been used.
+    /// The names of the clients used so far.
     pub clients: Vec<String>,
-    /// Where clients outside of the simulation were sent last, oldest first.
+    /// The last redirects of external clients, oldest first.
     pub redirects: Vec<Redirected>,
-    /// The first moment that can be shown; later than zero if what was before it was forgotten.
+    /// The earliest time that can be displayed; above zero if older history was trimmed.
     pub begins: Span,
-    /// The served cluster, if this is one.
+    /// The status of the served cluster, if one is being watched.
     pub live: Option<Live>,
-    /// What the layers of the stage show.
+    /// The contents of the stage's layers.
     pub scene: Scene,
-    /// Further marks of the timeline: the commands around the shown moment, and lost writes.
+    /// Additional timeline marks: the commands around the displayed event, and lost writes.
     pub commands: Vec<Mark>,
-    /// The number of events up to the shown moment.
+    /// The number of events up to and including the displayed one.
     pub until: usize,
     /// Whether [`Ask::Advance`](super::Ask) has nothing more to show.
     pub is_caught_up: bool,
-    /// The node that the following client (`redis-cli -c`) is connected to.
+    /// The port of the node that the `redis-cli -c` client is connected to.
     pub cli_at: u16,
 }
 
 impl Shown {
-    /// The learner's own branch, if this is not the lesson's run.
+    /// The current branch, unless it is the lesson's main run.
     pub fn branch(&self) -> Option<&Lane> {
         self.lanes.iter().skip(1).find(|lane| lane.is_current)
     }
 }
 
-/// A message on the stage, from one node to another.
+/// The message behind the displayed event, drawn as an arrow.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Arrow {
+    /// The sender's name.
     pub from: String,
+    /// The receiver's name.
     pub to: String,
+    /// The message's label.
     pub what: String,
 }
 
-/// A decision point on the timeline.
+/// A mark on the timeline.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mark {
+    /// The event's time, since the cluster was formed.
     pub elapsed: Span,
+    /// The event's position in the trace.
     pub position: usize,
+    /// The kind of milestone.
     pub moment: Moment,
+    /// The event's full description.
     pub text: String,
-    /// One to three words.
+    /// A label of one to three words.
     pub label: String,
 }
 
-/// One run of the session.
+/// A branch of the session, as displayed on the timeline.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lane {
+    /// The branch's index; 0 is the lesson's main run.
     pub branch: usize,
-    /// What was done differently in it.
+    /// The branch's name, which says what was done differently in it.
     pub name: String,
-    /// When it left the run before it; zero for the lesson's own.
+    /// The time at which the branch forked; zero for the lesson's main run.
     pub from: Span,
+    /// The time at which the branch ends.
     pub until: Span,
+    /// Whether this is the displayed branch.
     pub is_current: bool,
-    /// The moments after it left.
+    /// The milestones after the fork, with their times.
     pub moments: Vec<(Span, Moment)>,
 }
 
-/// How far the lesson is.
+/// The progress of a lesson, for display.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LessonState {
-    /// The block at which the lesson stands; past the last one when it is over.
+    /// The index of the current block; one past the last when the lesson is over.
     pub block: usize,
-    /// What it waits for.
+    /// The runner's pending request.
     pub ask: RunnerAsk,
+    /// Whether the lesson is waiting, left for a branch, or over.
     pub pause: Pause,
-    /// What its steps have printed.
+    /// The lesson steps executed so far, with their output.
     pub done: Vec<Exchanged>,
-    /// The verdicts on the learner's answers, by the blocks of the questions.
+    /// The verdicts on the learner's answers, by block index.
     pub verdicts: BTreeMap<usize, RunnerAsk>,
-    /// What the steps of the learner have cost up to the moment that is shown, if the lesson stands
-    /// at a goal.
+    /// The cost of the learner's steps up to the displayed time, if the current block is a goal.
     pub spent: u32,
-    /// Each condition of that goal, at the shown moment.
+    /// The status of each of the current goal's conditions at the displayed time.
     pub checks: Vec<Check>,
-    /// The position of the first event that would answer the open prediction.
+    /// The trace position of the first event that would give away the open prediction.
     pub horizon: Option<usize>,
 }
 
 impl LessonState {
-    /// Whether the lesson only waits to be told that its text, or its pointer, was seen: both stay
-    /// on the page, and the next live block stands right below.
+    /// Whether the lesson only waits for a prose or `look` block to be acknowledged. Both stay
+    /// visible, so a front end can continue straight to the next interactive block.
     pub fn can_read_on(&self) -> bool {
         let is_text = matches!(self.ask, RunnerAsk::Show { .. } | RunnerAsk::Look { .. });
         is_text && self.pause == Pause::Waiting
     }
 }
 
-/// One step of the lesson, done.
+/// An executed lesson step and its output.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Exchanged {
-    /// The line of the lesson's file.
+    /// The step's 1-based line number in the lesson file.
     pub line: usize,
+    /// The step, as text.
     pub step: String,
+    /// The step's output lines.
     pub printed: Vec<String>,
-    /// When it was over.
+    /// The time at which the step finished, since the cluster was formed.
     pub elapsed: Span,
-    /// The position of its first event.
+    /// The trace position of the step's first event.
     pub position: usize,
-    /// The number of events up to the last one that printed something.
+    /// The trace position just after the step's last event that printed output; 0 if there was
+    /// none.
     pub printed_until: usize,
 }

@@ -1,46 +1,51 @@
-//! What can be asked of a lab: plain data for serde.
+//! Lab protocol requests: plain serializable data.
 
 use serde::{Deserialize, Serialize};
 
 use crate::view::{Direction, EventKinds, Filter, Traffic};
 use crate::words::Span;
 
-/// One question, with a number.
+/// A request to a lab.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Request {
+    /// An id chosen by the caller and echoed in the response.
     pub id: u64,
+    /// The payload.
     pub ask: Ask,
 }
 
-/// What can be asked.
+/// The payload of a lab request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Ask {
+    /// Returns the hashslot version.
     Version,
-    /// Which lessons come with the program.
+    /// Lists the built-in lessons.
     Lessons,
-    /// Opens a lesson that comes with the program.
+    /// Opens a built-in lesson by id.
     Open {
         lesson: String,
     },
-    /// Opens what a person has as a text: a lesson in Markdown, a run that `hashslot` saved, or a
-    /// lab that was saved or shared ([`Ask::Link`]). The text itself says which it is.
+    /// Opens a user-supplied text: a Markdown lesson, a run saved by `hashslot`, or a saved or
+    /// shared lab ([`Ask::Link`]). The kind is detected from the content.
     OpenText {
         file: String,
         source: String,
     },
-    /// Opens what is open from its beginning.
+    /// Reopens the current lesson or run from the start.
     Again,
-    /// Opens a text whose author has changed it, at the place where it was left.
+    /// Reopens an edited text and replays the learner's actions, to resume at the same place.
     OpenRewritten {
         file: String,
         source: String,
     },
-    /// The learner has read, or seen, what the lesson showed, or wants its next step done.
+    /// Acknowledges what the lesson displayed, or runs its next step.
     Continue,
+    /// Answers a prediction with the index of an option.
     Choose {
         option: usize,
     },
+    /// Answers a quiz with the indices of the chosen options.
     ChooseAll {
         options: Vec<usize>,
     },
@@ -48,24 +53,27 @@ pub enum Ask {
     WhatIf {
         option: usize,
     },
-    /// A line of the learner's own, as in a lesson's `lab`; a step leaves the lesson's run, at the
-    /// moment that is shown.
+    /// Executes a line typed by the learner, in `lab` block syntax. A step forks from the lesson's
+    /// main run at the displayed time.
     Do {
         line: String,
     },
+    /// Returns to the lesson's main run.
     BackToLesson,
-    /// Goes to another branch, as [`Lane::branch`](super::Lane) names it.
+    /// Switches to another branch, identified by [`Lane::branch`](super::Lane).
     Switch {
         branch: usize,
     },
-    /// Gives a branch of the learner's own up.
+    /// Deletes one of the learner's branches.
     Drop {
         branch: usize,
     },
+    /// Shows the next or previous event that passes `filter`.
     Step {
         direction: Direction,
         filter: Filter,
     },
+    /// Shows the time `elapsed` since the cluster was formed, or the present if that is earlier.
     Seek {
         elapsed: Span,
     },
@@ -73,63 +81,69 @@ pub enum Ask {
     ShowEvent {
         position: usize,
     },
-    /// Moves on by a span of what is known already, at most to the next moment.
+    /// Advances the displayed time by `span` within the simulated history, stopping at the next
+    /// milestone.
     Pass {
         span: Span,
     },
-    /// Lets time pass after the present, until there is a moment to be shown, or for a minute.
+    /// Simulates beyond the present until a milestone occurs, for at most a minute.
     PlayOn,
-    /// Whose eyes the stage is drawn with: a node's, or the world's.
+    /// Sets the viewpoint: the view of the node at port `by`, or the actual state if `None`.
     See {
         by: Option<u16>,
     },
-    /// Which messages the stage shows.
+    /// Sets which messages the stage shows.
     ShowTraffic {
         traffic: Traffic,
     },
+    /// Returns the current view state.
     Show,
-    /// Shows the cluster that is served to real clients.
+    /// Opens the cluster that is being served to external clients.
     Watch,
-    /// Back to the present of the served cluster; what was tried in the past is given up.
+    /// Returns to the served cluster's present, discarding branches made in its past.
     Live,
     /// Sets the clock of the served cluster.
     Clock {
-        /// How many hundredths of a virtual second go by in a real one.
+        /// The simulation speed, as a percentage of real time.
         speed_percent: Option<u32>,
         paused: Option<bool>,
     },
-    /// Why the event at this position of the trace happened.
+    /// Explains the event at this position of the trace.
     Why {
         position: usize,
     },
-    /// Why one node holds of another what it does.
+    /// Explains node `by`'s view of node `of`.
     WhyBelief {
         by: u16,
         of: u16,
     },
-    /// Why a node is what it is: its last change of role or state, up to the moment that is shown.
+    /// Explains a node's last change of role or state up to the displayed event.
     WhyNode {
         node: u16,
     },
+    /// Returns every node's view of the cluster.
     Beliefs,
+    /// Returns the filtered event list around the displayed event.
     Events {
         kinds: EventKinds,
-        /// Of one node or client, by its name.
+        /// Keeps only the events of the node or client with this name.
         of: Option<String>,
-        /// Only sentences with this in them, whatever its case.
+        /// Keeps only the events whose description contains this text, ignoring case.
         text: String,
     },
+    /// Returns the slot map.
     Slots,
+    /// Returns the writes view.
     Writes,
-    /// The whole lab as a text for a link, or for a file.
+    /// Encodes the whole lab as text, for a link or a file.
     Link,
-    /// The run that is shown as a text that the command line reads.
+    /// Saves the displayed run in the format that the CLI reads.
     SaveRun,
-    /// Runs the remaining steps of this `lab` block, if the lesson stands there.
+    /// Runs the remaining steps of this `lab` block, if it is the current block.
     RunBlock {
         block: usize,
     },
-    /// Shows the next event of the story, but nothing that answers an open prediction.
+    /// Shows the next story event, but none that gives away an open prediction.
     Advance,
     /// Skips to the end of what [`Ask::Advance`] shows.
     CatchUp,

@@ -1,11 +1,11 @@
-//! An attempt at a goal: a run that begins where the goal began.
+//! Goal attempts: runs that fork at the start of a goal.
 //!
-//! The problem: a learner tries, goes back, tries something else, and compares. The idea: nothing
-//! is counted while they act. A run says itself which steps were done in it and what they printed,
-//! so the cost is read from it, up to the moment that is shown; who goes back gets the budget back.
+//! A learner tries something, rewinds, and tries something else. So no counters are kept: the cost
+//! is computed from the steps and output in the run's trace, up to the displayed time. Rewinding
+//! therefore refunds the budget.
 //!
-//! A state is wanted at one moment, which may be over when a step is. So the world is looked at ten
-//! times a second, as one could ask a real cluster.
+//! A required state may hold only briefly and be gone when a step finishes. So the world is polled
+//! ten times per simulated second, as one would poll a real cluster.
 
 use std::ops::ControlFlow;
 
@@ -21,21 +21,23 @@ use crate::world::event::EventKind;
 use crate::world::session::{Branch, Session};
 use crate::world::step::{ClientName, Line, Port, Step};
 
-/// How often the conditions are looked at.
+/// The interval at which conditions are polled.
 const GLANCE: Span = Span::from_millis(100);
 
-/// One condition of a goal, at the shown moment.
+/// The status of a goal condition at the displayed time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Check {
+    /// Not met.
     Open,
-    /// A state that has to last has lasted this long.
+    /// The state has held for this long, which is not yet long enough.
     Holding(Span),
+    /// Met.
     Met,
-    /// A state that has to last ended after this long.
+    /// The state ended after this long, before the required duration.
     Broken(Span),
 }
 
-/// A step of an attempt.
+/// An executed step of an attempt, with its output.
 struct Done<'a> {
     step: &'a Step,
     printed: Vec<String>,
@@ -44,7 +46,8 @@ struct Done<'a> {
 }
 
 impl Done<'_> {
-    /// A condition that names a node's prompt also accepts that node's reply to `redis-cli -c`.
+    /// Whether this step satisfies a reply condition. A condition that names a node's prompt also
+    /// accepts that node's reply to `redis-cli -c`.
     fn answers(&self, wanted: &Wanted) -> bool {
         let as_plain = match (self.step, self.answered_by) {
             (Step::Command { client: ClientName::Cli, args, ids }, Some(port)) => {
@@ -57,16 +60,17 @@ impl Done<'_> {
     }
 }
 
-/// A run on which somebody tries to reach a goal.
+/// A run in which the learner tries to reach a goal.
 pub(super) struct Attempt<'a> {
     session: &'a Session,
     goal: &'a Goal,
-    /// The run that the goal interrupted: it ends where all attempts begin.
+    /// The branch that the goal interrupted; all attempts start at its end.
     before: &'a Branch,
 }
 
 impl<'a> Attempt<'a> {
-    /// The attempt that the present run is; nothing if it began elsewhere.
+    /// Returns the current branch as an attempt; `None` if it does not start at the end of branch
+    /// `before`.
     pub fn of(session: &'a Session, goal: &'a Goal, before: usize) -> Option<Attempt<'a>> {
         let branches = session.branches();
         let attempt = Attempt { session, goal, before: branches.get(before)? };
@@ -86,12 +90,12 @@ impl<'a> Attempt<'a> {
         (forked_at >= attempt.before.ends_at() && is_same).then_some(attempt)
     }
 
-    /// The position of its first event.
+    /// The trace position of the attempt's first event.
     fn begins(&self) -> usize {
         self.before.trace().len()
     }
 
-    /// The steps up to the moment that is shown, and what each has printed.
+    /// Returns the steps up to the displayed time, each with its output.
     fn steps(&self) -> Vec<Done<'a>> {
         let (session, begins) = (self.session, self.begins());
         let count = session.position().saturating_sub(begins);
@@ -111,18 +115,18 @@ impl<'a> Attempt<'a> {
         steps
     }
 
-    /// What the steps up to the moment that is shown have cost.
+    /// The cost of the steps up to the displayed time.
     pub fn spent(&self) -> u32 {
         self.steps().iter().map(|done| self.goal.cost(done.step, &done.printed)).sum()
     }
 
-    /// Why a line may not be done here, and what may; nothing if it may.
+    /// Returns an error message and help text if the goal does not allow `line` now.
     pub fn refusal(&self, line: &Line) -> Option<(String, String)> {
         self.goal.refusal(line, self.spent())
     }
 
-    /// The conditions that are not true at the end of the run; none if all of them were true at one
-    /// moment from `since` on.
+    /// Returns the conditions that are unmet at the end of the run; empty if all of them held
+    /// together at some instant from `since` on.
     pub fn missing(&self, since: Time) -> Vec<&'a Wanted> {
         let steps = self.steps();
         let is_missing = |it: &&Wanted| {
@@ -133,7 +137,7 @@ impl<'a> Attempt<'a> {
         answers.chain(self.untrue(since)).collect()
     }
 
-    /// Each condition at the shown moment.
+    /// Returns the status of each condition at the displayed time.
     pub fn checks(&self) -> Vec<Check> {
         let steps = self.steps();
         let met = |is_met: bool| if is_met { Check::Met } else { Check::Open };
@@ -147,7 +151,8 @@ impl<'a> Attempt<'a> {
         self.goal.wanted.iter().map(check).collect()
     }
 
-    /// For how long a state has lasted. Looks back at most four times as long as it has to last.
+    /// Returns the status of a condition that must hold for `held`. Looks back at most four times
+    /// that long.
     fn lasting(&self, condition: &Condition, held: Span) -> Check {
         let (start, now) = (self.before.ends_at(), self.session.now());
         let skipped = now.since(start).micros().saturating_sub(4 * held.micros());
@@ -173,7 +178,7 @@ impl<'a> Attempt<'a> {
         check
     }
 
-    /// The states that do not hold, as [`Attempt::missing`] has it.
+    /// Returns the state conditions that are unmet, in the sense of [`Attempt::missing`].
     fn untrue(&self, since: Time) -> Vec<&'a Wanted> {
         let mut states: Vec<State> = self.goal.wanted.iter().filter_map(State::of).collect();
         let Some(longest) = states.iter().map(|state| state.held).max() else { return Vec::new() };
@@ -192,7 +197,7 @@ impl<'a> Attempt<'a> {
     }
 }
 
-/// A state that is wanted, while the world is looked at.
+/// Tracks one state condition while the world is polled.
 struct State<'a> {
     wanted: &'a Wanted,
     condition: &'a Condition,
@@ -210,7 +215,7 @@ impl State<'_> {
         }
     }
 
-    /// Whether the condition holds, and has for long enough.
+    /// Whether the condition holds and has held for the required duration.
     fn holds(&mut self, world: &World) -> bool {
         if !world.holds(self.condition) {
             self.true_since = None;

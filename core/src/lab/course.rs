@@ -1,15 +1,18 @@
-//! The order of the built-in lessons: their chapters, and the path of one hour.
+//! The course: the built-in lessons by chapter, and a one-hour selection.
 
-/// A chapter, and the ids of its lessons in the order in which they are taken.
+/// A chapter of the course.
 pub struct Chapter {
+    /// The chapter's title.
     pub title: &'static str,
+    /// The ids of the chapter's lessons, in course order.
     pub lessons: &'static [&'static str],
 }
 
-/// The lesson with which a newcomer starts. Its file has a high number, because the numbers of the
+/// The id of the first lesson for newcomers. Its file has a high number, because the numbers of
 /// released lessons are stable.
 pub const FIRST_LESSON: &str = "why-a-cluster";
 
+/// The chapters of the course, in order.
 pub const CHAPTERS: &[Chapter] = &[
     Chapter {
         title: "Where a key lives",

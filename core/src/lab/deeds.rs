@@ -1,9 +1,9 @@
-//! Deeds: all that a learner did, in order.
+//! The action log: a learner's state-changing requests, in order.
 //!
-//! The problem: a link must open as the very same lab: the lesson where it stood, the learner's own
-//! branches, the answers given. The idea: a lab is deterministic, so what was asked of it is its
-//! whole state. A deed is a request that changed something, and where in the past it was made;
-//! doing the same deeds again on a new lab gives the same lab.
+//! A link must restore exactly the same lab: the lesson's position, the learner's branches and
+//! their answers. A lab is deterministic, so its requests are its whole state. An action is a
+//! state-changing request plus the displayed time at which it was made; replaying the actions on a
+//! new lab reproduces the lab.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,10 +11,10 @@ use super::ask::Ask;
 use crate::words::Span;
 use crate::world::step::{Line, Step};
 
-/// One deed.
+/// A recorded state-changing request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Deed {
-    /// So many times one after the other.
+    /// This many consecutive `Continue` requests.
     #[serde(rename = "n")]
     Continue(u32),
     #[serde(rename = "c")]
@@ -23,15 +23,15 @@ pub enum Deed {
     ChooseAll(Vec<usize>),
     #[serde(rename = "w")]
     WhatIf(usize),
-    /// A line, and the moment of the past at which it was done, if it was in the past. In it
-    /// `<id 7000>` is two words, as it was when the first links were made.
+    /// An executed line, with the displayed time if that was in the past. Here `<id 7000>` is two
+    /// literal arguments, as in links from the first release.
     #[serde(rename = "d")]
     Do(Option<Span>, String),
-    /// The same with `<id 7000>` for the id of a node. It stays as it was written, so that it is
-    /// right in a lesson that was changed since, too.
+    /// An executed line in which `<id 7000>` stands for a node's id. It is stored unresolved, so
+    /// that it stays correct if the lesson changes.
     #[serde(rename = "i")]
     DoWithIds(Option<Span>, String),
-    /// Time passed after the present, until something happened.
+    /// The simulation ran beyond the present until the next milestone.
     #[serde(rename = "p")]
     PlayOn(Option<Span>),
     #[serde(rename = "b")]
@@ -42,17 +42,17 @@ pub enum Deed {
     Drop(usize),
 }
 
-/// Many deeds.
+/// A log of actions, oldest first.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Deeds(Vec<Deed>);
 
-/// As many deeds as one text may carry: a person does fewer, and each takes time to do again.
+/// The maximum number of actions in a link. It is more than a user performs, and bounds the replay
+/// time.
 const DEEDS_MAX: usize = 5_000;
 
 impl Deeds {
-    /// Writes down what was asked, if it changes something; `past` is the moment that was shown,
-    /// unless it was the present.
+    /// Records `ask` if it changes state. `past` is the displayed time, or `None` at the present.
     pub fn note(&mut self, ask: &Ask, past: Option<Span>) {
         let deed = match ask {
             Ask::Continue => Deed::Continue(1),
@@ -74,7 +74,7 @@ impl Deeds {
         }
     }
 
-    /// What is to be asked to do it all again; nothing if it is more than a person does.
+    /// Returns the requests that replay the log; `None` if there are too many.
     pub fn asks(&self) -> Option<Vec<Ask>> {
         let times = |deed: &Deed| match deed {
             Deed::Continue(times) => *times as usize,
@@ -89,7 +89,7 @@ fn has_ids(line: &str) -> bool {
     matches!(Line::parse(line), Ok(Line::Step(Step::Command { ids, .. })) if !ids.is_empty())
 }
 
-/// A line of the first release as it is written now.
+/// Converts a line recorded by the first release to the current syntax.
 fn as_now(line: &str) -> String {
     match Line::parse_recorded(line) {
         Ok(read) if line.contains("<id") => read.to_string(),

@@ -1,12 +1,12 @@
-//! Whose eyes the stage is seen with, and which messages they see.
+//! The viewpoint: whose view the stage shows, and which messages.
 
 use crate::view::Traffic;
 use crate::world::step::Port;
 
-/// A choice of the person; nothing in the world depends on it.
+/// The user's display options. They do not affect the simulation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Eyes {
-    /// A node; nothing for the world, which sees the truth and everybody's beliefs.
+    /// The node whose view is shown; `None` for the actual state plus every node's view.
     pub by: Option<Port>,
     pub traffic: Traffic,
 }

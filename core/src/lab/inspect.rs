@@ -1,5 +1,5 @@
-//! Answers to the lines that change nothing: `$ events`, `$ why`, `$ beliefs`, `$ writes`,
-//! `$ invariants`, `$ digest`, `$ nodes.conf`, `$ facts`, `$ log`.
+//! Read-only queries: `$ events`, `$ why`, `$ beliefs`, `$ writes`, `$ invariants`, `$ digest`,
+//! `$ nodes.conf`, `$ facts`, `$ log`.
 
 use crate::explore::Auditor;
 use crate::node::Opinion;
@@ -10,7 +10,7 @@ use crate::world::event::{Event, EventKind};
 use crate::world::session::Session;
 use crate::world::step::{Ask, Port};
 
-/// The lines that answer a question.
+/// Runs a query and returns its output lines. A failure is a single `(refused)` line.
 pub fn inspect(session: &Session, ask: &Ask) -> Vec<String> {
     let lines = match ask {
         Ask::Events { node, last } => events(session, *node, *last as usize),
@@ -26,18 +26,18 @@ pub fn inspect(session: &Session, ask: &Ask) -> Vec<String> {
     lines.unwrap_or_else(|hint| vec![format!("(refused) {hint}")])
 }
 
-/// Lines, or why there are none.
+/// Output lines, or the reason why the query was rejected.
 type Lines = Result<Vec<String>, &'static str>;
 
 const NO_NODE: &str = "there is no such node";
 
-/// `+6.310 s 7000 marks 7001 as PFAIL ...`
+/// Formats a timestamped line: `+6.310 s 7000 marks 7001 as PFAIL ...`
 fn line_of(elapsed: Span, text: &str) -> String {
     let elapsed = elapsed.micros();
     format!("+{}.{:03} s {text}", elapsed / 1_000_000, elapsed / 1_000 % 1_000)
 }
 
-/// Events as lines.
+/// Formats events as timestamped lines.
 fn told<'a>(world: &World, events: impl Iterator<Item = &'a Event>) -> Vec<String> {
     let names = Names::of(world);
     let line = |event: &Event| {
@@ -58,7 +58,7 @@ fn events(session: &Session, node: Option<Port>, last: usize) -> Lines {
     Ok(found)
 }
 
-/// The last change of role or state of a node, and why.
+/// Explains a node's last change of role or state.
 fn why(session: &Session, node: Port) -> Lines {
     let (world, trace) = (session.world(), session.trace());
     let owner = world.find(node).ok_or(NO_NODE)?;
@@ -78,7 +78,7 @@ fn why(session: &Session, node: Port) -> Lines {
     Ok(lines)
 }
 
-/// One line for each node: what it thinks of each other one.
+/// Returns one line per node, with its view of each other node.
 fn beliefs(session: &Session, node: Option<Port>) -> Vec<String> {
     let rows = view::beliefs(session.world());
     let wanted = rows.iter().filter(|row| node.is_none_or(|port| port.number() == row.by));
@@ -143,13 +143,13 @@ fn nodes_conf(session: &Session, node: Port) -> Lines {
     Ok(node.durable().text().lines().map(str::to_owned).collect())
 }
 
-/// What a real server would have written in its log.
+/// Returns a node's log, as a real server would have written it.
 fn log(session: &Session, node: Port) -> Lines {
     let owner = session.world().find(node).ok_or(NO_NODE)?;
     Ok(view::log_of(session.world(), session.trace(), owner, node.number()))
 }
 
-/// What a node noticed, oldest first.
+/// Returns a node's facts and process lifecycle events, oldest first.
 fn facts(session: &Session, node: Port) -> Lines {
     let owner = session.world().find(node).ok_or(NO_NODE)?;
     let is_noticed = |event: &&Event| match &event.kind {

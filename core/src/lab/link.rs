@@ -1,16 +1,16 @@
-//! The lab as a text: what stands behind the `#` of a link, and in a file that was saved.
+//! The text encoding of a lab, used in URL fragments and saved files.
 //!
 //! ```text
 //! lab=2.<checksum; what was opened, deeds, the moment, the version, the digest: JSON, deflated>
 //! ```
 //!
-//! The number before the dot is that of the format; behind it everything is in base64. The checksum
-//! is of all bytes after it, so that a link that lost a letter says so instead of opening as
-//! something else. The digest is of the run, so that a version that plays it differently says that.
+//! The number before the dot is the format version; the rest is base64. The checksum covers all
+//! bytes after it, so a damaged link is reported instead of opening as something else. The run's
+//! digest detects a version that replays it differently.
 //!
-//! On its way a link may be changed by programs that mean well: `=` becomes `%3D` or `=3D`, a line
-//! breaks in its middle, the full stop of the sentence is taken for its end. What they add is no
-//! letter of base64, or makes the checksum wrong; so a link is read in more than one way.
+//! Mail and chat programs mangle links: `=` becomes `%3D` or `=3D`, line breaks are inserted, a
+//! sentence's full stop is appended. Such additions are either not base64 or break the checksum, so
+//! the decoder tries several readings.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
@@ -22,48 +22,49 @@ use serde::{Deserialize, Serialize};
 use super::deeds::Deeds;
 use crate::words::{Digest, Span};
 
-/// How the text of a lab begins.
+/// The prefix of an encoded lab.
 pub const LEAD: &str = "lab=";
 const FORMAT: &str = "2";
-/// A text that unpacks to more than this was not made by a person's doing.
+/// The maximum decompressed size, in bytes; no real session is larger.
 const UNPACKED_MAX: usize = 4 << 20;
 const LEVEL: u8 = 9;
-/// A longer text is not taken into the text of a lab: it would be packed again after every deed.
+/// The maximum size in bytes of a text embedded in a link, since it is recompressed after every
+/// action.
 pub const OPENED_MAX: usize = 1 << 20;
 
-/// Everything that makes a lab.
+/// The serialized state of a lab.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Saved {
-    /// The version that wrote it.
+    /// The hashslot version that wrote the link.
     #[serde(rename = "v")]
     pub version: String,
     #[serde(rename = "o")]
     pub opened: Opened,
     #[serde(rename = "d")]
     pub deeds: Deeds,
-    /// The moment that is shown.
+    /// The displayed time, since the cluster was formed.
     #[serde(rename = "t")]
     pub elapsed: Span,
     #[serde(rename = "p")]
     pub position: Option<usize>,
-    /// The digest of the run at its end, in hexadecimal digits.
+    /// The digest at the end of the run, in hexadecimal.
     #[serde(rename = "h")]
     pub digest: String,
 }
 
-/// What was opened.
+/// The source that a lab was opened from.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Opened {
-    /// A lesson that comes with the program, and the checksum of its text.
+    /// A built-in lesson, with the checksum of its text.
     #[serde(rename = "l")]
     Shelved { id: String, sum: String },
-    /// A lesson, or a run, that does not.
+    /// A user-supplied lesson or saved run.
     #[serde(rename = "f")]
     Text { file: String, source: String },
 }
 
 impl Opened {
-    /// How long the text is that has to be taken along.
+    /// The size in bytes of the source that a link must embed; 0 for a built-in lesson.
     pub fn carried_bytes(&self) -> usize {
         match self {
             Opened::Shelved { .. } => 0,
@@ -72,7 +73,7 @@ impl Opened {
     }
 }
 
-/// Why a text opens as no lab.
+/// An error in opening a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LinkError {
     #[error("this link was made by another version of hashslot, which writes them differently")]
@@ -91,7 +92,7 @@ impl From<LinkError> for String {
     }
 }
 
-/// Writes a lab as a text.
+/// Encodes a lab as link text.
 pub fn write(saved: &Saved) -> String {
     let json = serde_json::to_vec(saved).expect("a lab is plain data");
     let packed = compress_to_vec(&json, LEVEL);
@@ -100,14 +101,14 @@ pub fn write(saved: &Saved) -> String {
     format!("{LEAD}{FORMAT}.{}", BASE64.encode(bytes))
 }
 
-/// What stands behind the `#` of an address, without what mail and chat programs did to it.
+/// Repairs a URL fragment that mail or chat programs have mangled.
 pub fn mended(address: &str) -> String {
     let mut text = address.to_owned();
-    // Who sends on what was sent encodes it once more.
+    // Each forwarding may percent-encode the link again.
     for _ in 0..3 {
         text = decoded(&text);
     }
-    // Spaces, line breaks, and what is as invisible: a soft hyphen, a break of no width.
+    // Remove whitespace and invisible characters, such as soft hyphens and zero-width spaces.
     text.retain(|c| !c.is_whitespace() && !c.is_control() && !"\u{ad}\u{200b}\u{feff}".contains(c));
     let Some((name, value)) = text.split_once('=') else {
         return text.trim_end_matches(|c| !is_letter(c)).to_owned();
@@ -119,7 +120,7 @@ pub fn mended(address: &str) -> String {
     }
 }
 
-/// A text in which `%3D` is `=` again, and so on for all of ASCII.
+/// Percent-decodes ASCII escapes such as `%3D`.
 fn decoded(text: &str) -> String {
     let mut parts = text.split('%');
     let mut whole = parts.next().unwrap_or_default().to_owned();
@@ -139,12 +140,12 @@ fn decoded(text: &str) -> String {
     whole
 }
 
-/// Whether it may stand in an id, or in base64.
+/// Whether `c` can occur in a lesson id or in URL-safe base64.
 fn is_letter(c: char) -> bool {
     c.is_ascii_alphanumeric() || "-_".contains(c)
 }
 
-/// Reads what [`write`] wrote.
+/// Decodes link text produced by [`write`].
 pub fn read(text: &str) -> Result<Saved, LinkError> {
     let text = mended(text);
     let text = text.strip_prefix(LEAD).ok_or(LinkError::Damaged)?;
@@ -159,12 +160,12 @@ pub fn read(text: &str) -> Result<Saved, LinkError> {
     serde_json::from_str(json).map_err(|_| LinkError::Version)
 }
 
-/// The bytes that the checksum is of. Signs in the middle were put there; or else the link ends at
-/// the first one, and what follows is of the text around it.
+/// Decodes the base64 payload and verifies its checksum. Other characters are either noise to skip
+/// or mark the end of the link; both readings are tried.
 fn packed_in(text: &str) -> Option<Vec<u8>> {
     let whole: String = text.chars().filter(|&c| is_letter(c)).collect();
     let head = text.split(|c| !is_letter(c)).next().unwrap_or_default();
-    // Between two of these, chat programs write in italics.
+    // Chat programs wrap italic text in underscores.
     [whole.as_str(), head, head.trim_end_matches('_')].into_iter().find_map(|letters| {
         let bytes = BASE64.decode(letters).ok()?;
         let (sum, packed) = bytes.split_first_chunk()?;
@@ -172,7 +173,7 @@ fn packed_in(text: &str) -> Option<Vec<u8>> {
     })
 }
 
-/// The first half of the digest of these bytes.
+/// Returns the upper 32 bits of the digest of `bytes`.
 fn checksum(bytes: &[u8]) -> [u8; 4] {
     let mut digest = Digest::new();
     digest.bytes(bytes);

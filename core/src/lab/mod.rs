@@ -1,18 +1,17 @@
-//! The laboratory: one person, one lesson, one simulated cluster.
+//! The lab: one user's interactive session with a lesson on a simulated cluster.
 //!
-//! A front end that is far away (a page and its worker, a socket) speaks to a [`Lab`] in numbered
-//! requests and responses that serde can carry; it never touches the simulation itself. The lab
-//! plays the lesson on a [`Session`](crate::world::Session) and remembers what is *shown*: a moment
-//! in the past up to the present, to which the stage, the sentence and the clock belong.
+//! A remote front end (a web page with its worker, or a socket) drives a [`Lab`] through
+//! serializable, numbered requests and responses; it never touches the simulation. The lab plays
+//! the lesson on a [`Session`](crate::world::Session) and keeps a cursor: the *displayed* time, in
+//! the past or at the present, to which the stage, the event description and the clock refer. It
+//! provides:
 //!
-//! - `ask` and `answer`: what can be asked and answered; `player`: the lesson on the session;
-//! - `playback`: a block in one request, and the stage that follows; `course`: the chapters;
-//! - `time`: the shown moment moves; `shown`: what is to be seen there; `eyes`: by whom;
-//! - `deeds` and `link`: the lab as a text; `opening`: a lab from a text; `watch`: the lab of who
-//!   watches a cluster that is served to real clients;
-//! - `attempt`: what the learner does to reach a goal; `trial`: whether a goal is a fair one;
-//! - `transcript`: what a line of a lesson prints; `inspect`: answers to `$ events`, `$ why` and
-//!   such; `shelf`: the lessons that come with the program.
+//! - the request/response protocol, and the player that runs a lesson on the session;
+//! - playback of a whole block in one request, and the course's chapters;
+//! - navigation in time, and the view state for a given time and viewpoint;
+//! - saving and restoring a lab as text, and watching a cluster served to external clients;
+//! - evaluation of goal attempts, and validation of the goals themselves;
+//! - step transcripts, queries such as `$ events` and `$ why`, and the built-in lessons.
 
 mod answer;
 mod ask;
@@ -62,45 +61,45 @@ use crate::view::{self, Moments, Names};
 use crate::words::{ActorId, Time};
 use crate::world::step::{Line, Port};
 
-/// A lesson being played, and the moment that is shown.
+/// The request handler for one user: plays a lesson and tracks the displayed time.
 #[derive(Default)]
 pub struct Lab {
     desk: Option<Desk>,
     eyes: Eyes,
-    /// The served cluster, for those who watch one.
+    /// The latest snapshot of the served cluster, if this lab watches one.
     served: Option<Snapshot>,
-    /// Who brings the texts of lessons, where the program does not hold them.
+    /// The loader for lesson texts that are not embedded in the binary.
     fetch: Option<Fetch>,
 }
 
-/// What lies open.
+/// The state of the open lesson or run.
 struct Desk {
     opened: Opened,
     player: Player,
     place: Place,
-    /// The place that was shown before, if this one follows on it.
+    /// The previous cursor, if the current one continues from it.
     before: Option<Place>,
-    /// The moments of each branch.
+    /// The milestone index of each branch.
     moments: Vec<Moments>,
     deeds: Deeds,
-    /// The end of a minute in which nothing happened.
+    /// The end of the last simulated minute that had no milestone.
     idle_until: Option<Time>,
-    /// How the cluster is watched, if it is one that is served.
+    /// The watch state, if this is a served cluster.
     watch: Option<Watching>,
 }
 
 impl Lab {
-    /// A lab in which no lesson is open.
+    /// Creates a lab with no open lesson.
     pub fn new() -> Lab {
         Lab::default()
     }
 
-    /// The same, with somebody who brings the texts that the program does not hold.
+    /// Creates a lab that uses `fetch` to load lesson texts that are not embedded in the binary.
     pub fn with_texts_from(fetch: Fetch) -> Lab {
         Lab { fetch: Some(fetch), ..Lab::default() }
     }
 
-    /// Answers one request.
+    /// Handles one request and returns its responses.
     pub fn handle(&mut self, request: Request) -> Vec<Response> {
         vec![Response::new(request.id, self.answer(request.ask))]
     }
@@ -122,7 +121,7 @@ impl Lab {
 }
 
 impl Desk {
-    /// A desk on which a moment is shown, but nothing was done yet.
+    /// Creates the state with the cursor at `at` and an empty action log.
     fn new(opened: Opened, player: Player, at: Time, watch: Option<Watching>) -> Desk {
         Desk {
             opened,
@@ -147,7 +146,7 @@ impl Desk {
     }
 
     fn do_it(&mut self, ask: &Ask, eyes: &mut Eyes) -> Answered {
-        // Of a present that goes on by itself, what is shown follows on what was shown.
+        // A live view advances by itself, so `Show` continues from the previous cursor.
         if !(*ask == Ask::Show && self.is_live()) {
             self.before = None;
         }
@@ -176,7 +175,7 @@ impl Desk {
             Ask::Seek { elapsed } => self.seek(*elapsed),
             Ask::ShowEvent { position } => self.show_event(*position),
             Ask::Pass { span } => self.pass(*span),
-            // Time passes by itself; nobody is asked to wait for it.
+            // A live cluster advances by itself.
             Ask::PlayOn if self.is_live() => {}
             Ask::PlayOn => self.play_on(),
             Ask::See { by } => {
@@ -194,7 +193,7 @@ impl Desk {
         Ok(Answer::Shown(Box::new(self.shown(eyes))))
     }
 
-    /// The answers to questions that change nothing.
+    /// Handles the read-only requests.
     fn look_up(&self, ask: &Ask, eyes: &Eyes) -> Answered {
         let session = self.player.session();
         let (world, trace) = (session.world(), session.trace());
@@ -234,7 +233,7 @@ impl Desk {
         })
     }
 
-    /// The chain behind an event. No event is no reason.
+    /// Returns the causal chain of the event at `position`; empty for `None`.
     fn why(&self, names: &Names, position: Option<usize>) -> Answer {
         let trace = self.player.session().trace();
         let origin = self.player.session().world().origin();
@@ -253,8 +252,8 @@ impl Desk {
         found.ok_or_else(|| format!("there is no node {node}"))
     }
 
-    /// Tells the runner what the learner did, and plays on to the next pause. What is shown stays
-    /// where it was: the page follows at its own pace.
+    /// Passes the learner's input to the runner and plays to the next pause. The cursor stays put:
+    /// the front end catches up at its own pace.
     fn tell_runner(&mut self, observation: Observation) -> Result<(), String> {
         if self.player.is_at_goal() {
             self.player.back_to_lesson();
@@ -270,7 +269,7 @@ impl Desk {
     }
 
     fn do_line(&mut self, line: &str, eyes: &Eyes) -> Answered {
-        // A goal begins where the lesson's run ends, whatever is shown of it.
+        // An attempt starts at the end of the lesson's main run, wherever the cursor is.
         if self.player.is_before_attempt() && matches!(Line::parse(line), Ok(Line::Step(_))) {
             self.show_present();
         }
@@ -281,7 +280,7 @@ impl Desk {
         Ok(Answer::Did { printed, cli_at, shown: Box::new(self.shown(eyes)) })
     }
 
-    /// Everything that the page draws at the moment that is shown.
+    /// Builds the view state at the cursor.
     fn shown(&mut self, eyes: &Eyes) -> Shown {
         self.read_moments();
         let mut shown = shown::shown(&self.player, &self.moments, eyes, self.place, self.before);
@@ -290,7 +289,7 @@ impl Desk {
         shown.cli_at = self.cli_at();
         shown.is_caught_up = shown.is_present || self.is_at_horizon();
         if shown.live.is_some() {
-            // A cluster that is served for days has more moments than anybody can see.
+            // A cluster served for days has too many milestones to display.
             keep_last(&mut shown.marks, WATCHED_MARKS_MAX);
             shown.lanes.iter_mut().for_each(|it| keep_last(&mut it.moments, WATCHED_MARKS_MAX));
         }
@@ -306,7 +305,7 @@ impl Desk {
         }
     }
 
-    /// How many events there were up to what is shown.
+    /// The number of events up to and including the displayed one.
     fn until(&self) -> usize {
         let trace = self.player.session().trace();
         self.place.position.map_or_else(|| trace.at(self.place.at), |position| position + 1)
@@ -318,7 +317,7 @@ impl Desk {
 }
 
 const NOTHING_OPEN: &str = "open a lesson first";
-/// So many moments of a served cluster are shown.
+/// The maximum number of milestones displayed for a served cluster.
 const WATCHED_MARKS_MAX: usize = 60;
 
 fn keep_last<T>(all: &mut Vec<T>, count: usize) {

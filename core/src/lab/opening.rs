@@ -1,5 +1,4 @@
-//! A lab from a text: a lesson of the shelf, a lesson of the learner's own, a run that was saved,
-//! or a whole lab that was shared.
+//! Opening a lab from a built-in lesson, a custom lesson, a saved run or a shared link.
 
 use super::link::{self, LinkError, Opened, Saved};
 use super::shelf::shelved_as;
@@ -8,21 +7,23 @@ use crate::lesson::{Colour, Lesson};
 use crate::words::Digest;
 use crate::world::session::Session;
 
-/// Nobody's doing makes a longer text.
+/// The maximum size of a text that can be opened, in bytes.
 const TEXT_MAX: usize = 8 << 20;
-/// The page is of another build than what its server has now, or has no server any more.
+/// The error when a lesson cannot be fetched: the web app's server is gone or has a different
+/// build.
 const NO_TEXT: &str =
     "this lesson cannot be loaded: reload the page, and check that its server runs";
-/// The first words of a run that was saved.
+/// The prefix of a saved run.
 const SESSION_LEAD: &str = "hashslot session";
 
 impl Lab {
-    /// Opens a lesson that comes with the program.
+    /// Opens the current version of a built-in lesson.
     pub(super) fn open_shelved(&mut self, id: &str) -> Answered {
         self.open_shelved_as(id, "")
     }
 
-    /// Opens a lesson with the text of this checksum, if it was ever released, or with today's.
+    /// Opens the released version of a built-in lesson with checksum `sum`, or else the current
+    /// one.
     fn open_shelved_as(&mut self, id: &str, sum: &str) -> Answered {
         let shelved = shelved_as(id, sum).ok_or_else(|| {
             let known: Vec<&str> = SHELF.iter().map(|shelved| shelved.id).collect();
@@ -33,7 +34,7 @@ impl Lab {
         Ok(self.open(opened, shelved.file, &text))
     }
 
-    /// Opens whatever a text is.
+    /// Opens a lesson, saved run or link, detected from the content.
     pub(super) fn open_text(&mut self, file: &str, source: &str) -> Answered {
         if source.len() > TEXT_MAX {
             return Err(format!(
@@ -50,7 +51,7 @@ impl Lab {
         Ok(self.open(opened, file, source))
     }
 
-    /// Opens what is open from its beginning.
+    /// Reopens the current lesson or run from the start.
     pub(super) fn open_again(&mut self) -> Answered {
         match self.desk.as_ref().ok_or(NOTHING_OPEN)?.opened.clone() {
             Opened::Shelved { id, .. } => self.open_shelved(&id),
@@ -58,8 +59,8 @@ impl Lab {
         }
     }
 
-    /// Opens a text that its author has changed. What was done in it is done again, as far as the
-    /// new text has it; a text that was not open begins at its beginning.
+    /// Opens an edited text and replays the learner's actions, as far as they still apply. A file
+    /// that was not open starts from the beginning.
     pub(super) fn open_rewritten(&mut self, file: &str, source: &str) -> Answered {
         let is_it = |desk: &&Desk| match &desk.opened {
             Opened::Text { file: open, .. } => open == file,
@@ -92,7 +93,7 @@ impl Lab {
         self.lay_out(desk, note)
     }
 
-    /// Puts a desk in the place of the one before.
+    /// Replaces the open lesson or run, resets the viewpoint, and returns the `Opened` response.
     pub(super) fn lay_out(&mut self, mut desk: Desk, note: Option<String>) -> Answer {
         self.eyes.by = None;
         let answer = desk.opened(&self.eyes, note);
@@ -100,11 +101,11 @@ impl Lab {
         answer
     }
 
-    /// Opens a lab that was shared, by doing again all that was done in it.
+    /// Opens a shared lab by replaying its actions.
     fn open_link(&mut self, text: &str) -> Answered {
         let saved = link::read(text)?;
         let asks = saved.deeds.asks().ok_or(LinkError::Damaged)?;
-        // What is open stays until all has been done again.
+        // Keep the current lab until the replay has succeeded.
         let mut fresh = Lab { fetch: self.fetch, ..Lab::default() };
         fresh.eyes.traffic = self.eyes.traffic;
         let opened = match &saved.opened {
@@ -134,7 +135,8 @@ impl Desk {
         Answer::Opened { lesson, id, key, shown: Box::new(self.shown(eyes)), note }
     }
 
-    /// Does what was done; how much of it was refused, or nothing if it takes too long.
+    /// Replays `asks` and returns how many were rejected; `None` if the simulated time limit is
+    /// exceeded.
     fn do_again(&mut self, asks: &[Ask], eyes: &mut Eyes) -> Option<usize> {
         let nodes = u64::from(self.player.session().setup().nodes());
         let time_max = Session::node_time_max(nodes);
@@ -159,12 +161,12 @@ impl Desk {
         }
     }
 
-    /// The digest of the run that is shown, at its end.
+    /// The digest at the end of the displayed run.
     fn digest(&self) -> String {
         format!("{:016x}", self.player.session().branch().digest())
     }
 
-    /// What is not as it was when it was shared.
+    /// Returns a notice if the replay differs from the run that was shared.
     fn difference(&self, saved: &Saved, refused: usize) -> Option<String> {
         if refused == 0 && self.digest() == saved.digest {
             return None;
@@ -189,8 +191,8 @@ fn is_link(source: &str) -> bool {
     source.trim_start().starts_with(link::LEAD)
 }
 
-/// A player for a lesson, or for a run that was saved or recorded, and what to tell of it; or what
-/// is wrong with it.
+/// Creates a player for a lesson or a saved or recorded run, with an optional notice. On failure,
+/// returns the rendered diagnostics.
 fn player_of(file: &str, source: &str) -> Result<(Player, Option<String>), Vec<String>> {
     if source.starts_with(SESSION_LEAD) {
         let (session, ending) =
@@ -209,7 +211,7 @@ fn player_of(file: &str, source: &str) -> Result<(Player, Option<String>), Vec<S
     }
 }
 
-/// What the progress of a lesson is kept under that does not come with the program.
+/// Returns the storage key for the progress of a lesson that is not built in.
 pub fn own_key(source: &str) -> String {
     let mut digest = Digest::new();
     digest.bytes(source.as_bytes());

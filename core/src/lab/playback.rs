@@ -1,7 +1,7 @@
-//! Playback of a lesson: a block of steps in one request, and the stage that follows it.
+//! Lesson playback: running a block of steps in one request, then advancing the display through it.
 //!
-//! The run is computed at once, and the stage catches up event by event. It stops at the *horizon*
-//! if going further would answer the open prediction.
+//! The run is computed at once, and the display catches up event by event. It stops at the
+//! *horizon* if going further would give away the open prediction.
 
 use super::Desk;
 use super::ask::Ask;
@@ -15,14 +15,14 @@ use crate::world::step::Step;
 /// The end of what the stage may show before a prediction is answered.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Horizon {
-    /// The position of the first hidden event.
+    /// The trace position of the first hidden event.
     pub position: usize,
     pub at: Time,
 }
 
 impl Desk {
     /// Runs the remaining steps of a `lab` block. Each is recorded as [`Ask::Continue`], so links
-    /// keep their format. Does nothing unless the lesson stands at this block.
+    /// keep their format. Does nothing unless `block` is the current block.
     pub(super) fn run_block(&mut self, block: usize) -> Result<(), String> {
         let is_setup = match self.player.lesson().blocks.get(block) {
             Some(Block::Lab(lab)) => lab.is_setup(),
@@ -51,7 +51,7 @@ impl Desk {
         told
     }
 
-    /// Shows the next event of the story, or the end of what may be shown.
+    /// Shows the next story event before the horizon, or catches up if there is none.
     pub(super) fn advance(&mut self) {
         self.read_moments();
         let session = self.player.session();
@@ -67,7 +67,7 @@ impl Desk {
         }
     }
 
-    /// Shows the horizon, or the present if there is none. Never goes back.
+    /// Moves the cursor to the horizon, or to the present if there is none. Never moves back.
     pub(super) fn catch_up(&mut self) {
         match self.player.horizon() {
             None => self.show_present(),
@@ -91,7 +91,7 @@ impl Desk {
     }
 }
 
-/// Whether an event is a typed command, which the client's request repeats at once.
+/// Whether `event` is a command step, which the client's request event immediately duplicates.
 fn is_echo(event: &Event) -> bool {
     matches!(&event.kind, EventKind::Step(step) if matches!(**step, Step::Command { .. }))
 }

@@ -1,10 +1,11 @@
-//! The player: a lesson's runner on a session, and the learner's own branches beside it.
+//! The player: drives a lesson's runner on a session and manages the learner's branches.
 //!
-//! The runner asks, the session answers. A step of the learner that is not in the lesson forks a
-//! branch and pauses the lesson; going back to the lesson restores its run, which is never
-//! overwritten. The same player serves the page, the terminal, the tests of lessons and `--update`.
+//! The player executes the runner's requests on the session. A learner's own step forks a branch
+//! and pauses the lesson; returning to the lesson restores its main run, which is never
+//! overwritten. The same player serves the web app, the terminal, lesson tests and `--update`.
 //!
-//! At a goal the learner's steps are an attempt: a branch, too, but the lesson stays with it.
+//! At a goal, the learner's steps form an attempt: also a branch, but one that does not leave the
+//! lesson.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,47 +24,49 @@ use crate::words::{Span, TextError, Time};
 use crate::world::session::{Bookmark, Session};
 use crate::world::step::{Line, Step};
 
-/// The branch on which the lesson itself runs.
+/// The index of the branch that holds the lesson's main run.
 pub(super) const LESSON: usize = 0;
-/// The name of a branch on which a goal's solution was shown. It is nobody's attempt.
+/// The name of a branch that shows a goal's solution. It does not count as an attempt.
 const SOLUTION: &str = "a solution";
 
-/// Whether the lesson goes on by itself, or waits.
+/// The reason why a lesson is not advancing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Pause {
-    /// It waits for the learner.
+    /// The lesson waits for the learner's input.
     Waiting,
     /// The learner is on a branch of their own.
     Away,
+    /// The lesson is finished.
     Over,
 }
 
 /// A lesson being played on a simulated cluster.
 pub struct Player {
+    /// The session on which the lesson runs.
     session: Session,
     runner: Runner,
     mode: Mode,
     done: Vec<Exchanged>,
-    /// The last verdict on each question, by its block; the runner forgets a question when it is
-    /// over.
+    /// The last verdict on each question, by block index. The runner does not keep finished
+    /// questions.
     verdicts: BTreeMap<usize, RunnerAsk>,
-    /// The moment that a prediction marked.
+    /// The bookmark set by the last prediction, from which counter-runs fork.
     mark: Option<Bookmark>,
 }
 
 impl Player {
-    /// A lesson before its first block, for a learner.
+    /// Creates a player for a learner, at the lesson's first block.
     pub fn new(lesson: Arc<Lesson>) -> Player {
         Player::in_mode(lesson, Mode::Learn)
     }
 
-    /// The same; nothing if its cluster does not form.
+    /// Creates a player for a learner; `None` if the lesson's cluster does not form.
     pub fn try_new(lesson: Arc<Lesson>) -> Option<Player> {
         let session = Session::try_new(transcript::setup_of(&lesson.front))?;
         Some(Player::on(session, lesson, Mode::Learn))
     }
 
-    /// A lesson before its first block.
+    /// Creates a player in `mode`, at the lesson's first block.
     pub fn in_mode(lesson: Arc<Lesson>, mode: Mode) -> Player {
         let session = Session::new(transcript::setup_of(&lesson.front));
         Player::on(session, lesson, mode)
@@ -81,14 +84,14 @@ impl Player {
         }
     }
 
-    /// A run that was saved, without a lesson about it.
+    /// Creates a player for a saved run, which has no lesson.
     pub fn of_run(session: Session) -> Player {
         let count = session.branch().script().len();
         let text = told(count, session.branch().digest());
         Player::of_session(session, "A saved run", &text)
     }
 
-    /// A run with a title and a text about it.
+    /// Creates a player for an existing session, with a lesson of only `title` and `text`.
     pub fn of_session(session: Session, title: &str, text: &str) -> Player {
         let setup = session.setup();
         let stage = Stage {
@@ -105,7 +108,7 @@ impl Player {
         Player::on(session, lesson.into(), Mode::Learn)
     }
 
-    /// Another snapshot of the same run takes the place of this one.
+    /// Replaces the session with another snapshot of the same run.
     pub(super) fn replace_session(&mut self, session: Session) {
         self.session = session;
     }
@@ -114,26 +117,27 @@ impl Player {
         &self.session
     }
 
+    /// The lesson being played.
     pub fn lesson(&self) -> &Arc<Lesson> {
         self.runner.lesson()
     }
 
-    /// All that differed from the lesson so far.
+    /// The discrepancies between the lesson and its run so far.
     pub fn findings(&self) -> &[Finding] {
         self.runner.findings()
     }
 
-    /// What the runner needs next.
+    /// The runner's pending request.
     pub fn next(&self) -> RunnerAsk {
         self.runner.next()
     }
 
-    /// What the lesson's steps have printed so far.
+    /// The lesson steps executed so far, with their output.
     pub fn done(&self) -> &[Exchanged] {
         &self.done
     }
 
-    /// Plays a lesson from its first block to its last, as its test.
+    /// Plays a whole lesson in test mode and returns the finished player.
     pub fn test(lesson: Arc<Lesson>) -> Player {
         let mut player = Player::in_mode(lesson, Mode::Test);
         loop {
@@ -145,7 +149,7 @@ impl Player {
         }
     }
 
-    /// Does what the runner asks in a test.
+    /// Handles one runner request in test mode.
     pub(super) fn test_on(&mut self, ask: &RunnerAsk) {
         if self.play_one(ask) {
             return;
@@ -155,14 +159,14 @@ impl Player {
         self.tell(observation).expect("a test waits for nobody");
     }
 
-    /// The same with another seed than the lesson's own.
+    /// Plays a whole lesson in test mode, with `seed` instead of its own.
     pub fn test_with_seed(lesson: &Lesson, seed: u64) -> Player {
         let mut lesson = lesson.clone();
         lesson.front.cluster.seed = seed;
         Player::test(lesson.into())
     }
 
-    /// Plays what needs nobody until the runner waits for somebody.
+    /// Plays until the runner needs input from the learner.
     pub fn play_to_pause(&mut self) {
         loop {
             let ask = self.next();
@@ -173,13 +177,13 @@ impl Player {
         }
     }
 
-    /// Whether the runner stands in a prediction, whose steps it does by itself.
+    /// Whether the current block is a prediction, whose steps run automatically.
     fn in_question(&self) -> bool {
         let block = self.lesson().blocks.get(self.runner.block());
         matches!(block, Some(Block::Predict(_)))
     }
 
-    /// Does what the runner asks, if it needs nobody; whether it did.
+    /// Handles a runner request that needs no input; returns `false` if it does need input.
     fn play_one(&mut self, ask: &RunnerAsk) -> bool {
         let observation = match ask {
             RunnerAsk::Perform { line, action } => self.perform(*line, action),
@@ -235,7 +239,8 @@ impl Player {
         Observation::Seen
     }
 
-    /// Tells the runner what the learner did, or has it do its next step.
+    /// Passes the learner's input to the runner, or runs its next step. Fails if the learner has
+    /// left the lesson or the input does not fit.
     pub fn tell(&mut self, observation: Observation) -> Result<(), String> {
         if self.is_away() {
             return Err("you have left the lesson's run: go back to the lesson first".to_owned());
@@ -254,7 +259,7 @@ impl Player {
         self.runner.answer(observation).map_err(|error| error.to_string())
     }
 
-    /// The goal at which the lesson stands.
+    /// The current block, if it is a goal.
     fn goal(&self) -> Option<&Goal> {
         match self.lesson().blocks.get(self.runner.block()) {
             Some(Block::Goal(goal)) => Some(goal),
@@ -262,13 +267,13 @@ impl Player {
         }
     }
 
-    /// The learner's attempt at the goal at which the lesson stands.
+    /// The learner's attempt at the current goal.
     fn attempt(&self) -> Option<Attempt<'_>> {
         let goal = self.goal().filter(|_| !self.is_shown_solution())?;
         Attempt::of(&self.session, goal, LESSON)
     }
 
-    /// Whether the present run goes on from a solution that was shown.
+    /// Whether the current branch is, or descends from, a displayed solution.
     fn is_shown_solution(&self) -> bool {
         let branches = self.session.branches();
         let mut branch = self.session.branch();
@@ -278,22 +283,22 @@ impl Player {
         branch.name() == SOLUTION
     }
 
-    /// Whether the run that is shown is an attempt that has begun.
+    /// Whether the current branch is an attempt that has begun.
     fn is_at_attempt(&self) -> bool {
         self.session.current() != LESSON && self.attempt().is_some()
     }
 
-    /// Whether the lesson stands at a goal, and the learner is with it.
+    /// Whether the current block is a goal and the learner has not left the lesson.
     pub(super) fn is_at_goal(&self) -> bool {
         self.goal().is_some() && !self.is_away()
     }
 
-    /// The same, and nobody has begun to reach the goal.
+    /// Whether the current block is a goal and the lesson's main run is still the current branch.
     pub(super) fn is_before_attempt(&self) -> bool {
         self.session.current() == LESSON && self.goal().is_some()
     }
 
-    /// Plays the solution of the goal, on a branch of its own.
+    /// Plays the goal's solution on a new branch.
     fn show_solution(&mut self) {
         let solution = self.goal().map(|goal| goal.solution.clone());
         self.session.fork(SOLUTION);
@@ -302,7 +307,8 @@ impl Player {
         }
     }
 
-    /// Tells the runner if the learner has reached the goal by what they have done since a time.
+    /// Checks whether the attempt has reached the goal within budget since `since`, and if so
+    /// notifies the runner.
     pub fn judge(&mut self, since: Time) {
         let Some(attempt) = self.attempt().filter(|_| self.is_at_attempt()) else { return };
         let spent = attempt.spent();
@@ -312,7 +318,8 @@ impl Player {
         }
     }
 
-    /// Does a line of the learner's own, on a branch of their own; what it prints.
+    /// Executes a line typed by the learner and returns its output. A step on the lesson's main run
+    /// forks a branch first.
     pub fn do_line(&mut self, line: &str) -> Result<Vec<String>, TextError> {
         let (length, line) = (line.chars().count(), Line::parse(line)?);
         let refusal = self.attempt().and_then(|attempt| attempt.refusal(&line));
@@ -332,7 +339,7 @@ impl Player {
         Ok(printed)
     }
 
-    /// Goes over to a branch of the learner's own, at the present, unless they are on one.
+    /// Seeks to the present and forks a branch, unless the learner is already on one.
     pub fn leave_lesson(&mut self, name: &str) {
         self.seek_present();
         if self.session.current() == LESSON {
@@ -341,13 +348,13 @@ impl Player {
         }
     }
 
-    /// Lets time pass after the present.
+    /// Simulates `span` beyond the present.
     pub fn run(&mut self, span: Span) {
         self.seek_present();
         self.session.run_for(span);
     }
 
-    /// Goes to the end of another branch.
+    /// Switches to the end of `branch`; fails if there is no such branch.
     pub fn switch(&mut self, branch: usize) -> Result<(), String> {
         match self.session.switch(branch) {
             true => Ok(()),
@@ -355,7 +362,7 @@ impl Player {
         }
     }
 
-    /// Gives a branch of the learner's own up.
+    /// Deletes one of the learner's branches; fails for the lesson's main run or an unknown branch.
     pub fn drop_branch(&mut self, branch: usize) -> Result<(), String> {
         match branch {
             LESSON => Err("the lesson's own run stays".to_owned()),
@@ -364,23 +371,24 @@ impl Player {
         }
     }
 
-    /// Returns to the lesson's own run, where it was left.
+    /// Returns to the end of the lesson's main run.
     pub fn back_to_lesson(&mut self) {
         self.session.switch(LESSON);
         self.seek_present();
     }
 
-    /// Goes to a moment of the past, or to the present.
+    /// Moves the session to the time `at`, in the past or at the present.
     pub fn seek(&mut self, at: Time) {
         self.session.seek(at);
     }
 
+    /// Moves the session to the end of the current branch.
     pub fn seek_present(&mut self) {
         let present = self.session.ends_at();
         self.session.seek(present);
     }
 
-    /// The name of a counter-run: what has to happen first.
+    /// Returns the branch name for an option's counter-run, made from its steps.
     fn counter_name(&self, option: usize) -> String {
         let block = self.lesson().blocks.get(self.runner.block());
         let Some(Block::Predict(predict)) = block else { return "what if".to_owned() };
@@ -397,12 +405,12 @@ impl Player {
         self.is_away().then(|| self.session.branch().name().to_owned())
     }
 
-    /// Whether the learner has left the lesson. Whoever tries to reach its goal has not.
+    /// Whether the learner has left the lesson. A goal attempt does not count as leaving.
     fn is_away(&self) -> bool {
         self.session.current() != LESSON && !self.is_at_attempt()
     }
 
-    /// How far the lesson is.
+    /// Returns the lesson's progress, for display.
     pub fn state(&self) -> LessonState {
         let ask = self.next();
         let pause = match (&ask, self.is_away()) {
@@ -419,14 +427,14 @@ impl Player {
         LessonState { block, ask, pause, done, verdicts, spent, checks, horizon }
     }
 
-    /// The block at which the lesson stands.
+    /// The index of the current block.
     pub(super) fn block(&self) -> usize {
         self.runner.block()
     }
 
-    /// Where the stage stops while the next prediction asks for a role or a state that it draws:
-    /// before the waits that end the preceding block, or else before its last step if that is a
-    /// fault or changes a role.
+    /// Returns where the display must stop while the next prediction asks about a role or state
+    /// that the stage shows: before the waits that end the preceding block, or else before its last
+    /// step if that is a fault or changes a role.
     pub(super) fn horizon(&self) -> Option<Horizon> {
         let (blocks, is_live) = (&self.lesson().blocks, |block: &Block| !block.is_text());
         let next = self.block() + blocks.get(self.block()..)?.iter().position(is_live)?;
@@ -449,7 +457,7 @@ impl Player {
     }
 }
 
-/// Remembers what was shown, if it was a verdict.
+/// Records `ask` if it is a verdict.
 fn note_verdict(verdicts: &mut BTreeMap<usize, RunnerAsk>, ask: &RunnerAsk) {
     if let RunnerAsk::Verdict { block, .. }
     | RunnerAsk::QuizVerdict { block, .. }

@@ -1,12 +1,11 @@
-//! The lessons that come with the program, as they are today and as earlier releases had them.
+//! The built-in lessons, in their current and previously released versions.
 //!
-//! A link, and the progress that a browser keeps, hold what was done in a lesson, not its text:
-//! they name the lesson and the checksum of its text. Done again in another text, the same deeds
-//! lead elsewhere. So the texts that were released stay with the program, and whoever began a
-//! lesson before it was changed finds it as it was.
+//! Links and saved browser progress hold a lesson's id, checksum and actions, not its text.
+//! Replaying the actions on a different text would give a different result, so released texts are
+//! kept, and a learner who began an older version resumes that version.
 //!
-//! A browser that opens the page is not made to load all these texts: there they lie beside the
-//! page, and each is fetched when it is needed.
+//! In the browser the texts are not embedded: they are served next to the web app and fetched on
+//! demand.
 
 use std::borrow::Cow;
 
@@ -14,38 +13,39 @@ use super::answer::Shelved;
 use crate::lesson::FrontMatter;
 use crate::words::Digest;
 
-/// A lesson in the program.
+/// One version of a built-in lesson.
 pub struct Shelf {
-    /// How it is called in commands and links.
+    /// The lesson's id, as used in commands and links.
     pub id: &'static str,
+    /// The lesson's file name, which starts with its number.
     pub file: &'static str,
-    /// Its text; in a browser it is empty, and lies beside the page.
+    /// The lesson's text; empty in the browser, where it is fetched on demand.
     pub source: &'static str,
-    /// The beginning of the text.
+    /// The start of the text, with the front matter.
     front: &'static str,
     /// The checksum of the text.
     sum: &'static str,
-    /// Where the text lies beside the page.
+    /// The path from which the web app fetches the text.
     path: &'static str,
 }
 
-/// Brings a text that lies beside the page.
+/// A function that fetches a lesson's text by path.
 pub type Fetch = fn(&str) -> Option<String>;
 
-/// All of them, in the order of the course.
+/// The current built-in lessons, sorted by number.
 pub const SHELF: &[Shelf] = include!(concat!(env!("OUT_DIR"), "/today.rs"));
 
-/// Released texts that differ from today's.
+/// Previously released versions that differ from the current ones.
 const EARLIER: &[Shelf] = include!(concat!(env!("OUT_DIR"), "/earlier.rs"));
 
-/// The lesson of this id whose text has this checksum, or else today's.
+/// Finds the version of lesson `id` with checksum `sum`, or else the current version.
 pub(super) fn shelved_as(id: &str, sum: &str) -> Option<&'static Shelf> {
     let mut all = SHELF.iter().chain(EARLIER).filter(|shelved| shelved.id == id);
     let same = all.find(|shelved| shelved.sum == sum);
     same.or_else(|| SHELF.iter().find(|shelved| shelved.id == id))
 }
 
-/// The checksum by which links name a text.
+/// Returns the checksum that identifies a text in links.
 fn sum_of(text: &str) -> String {
     let mut digest = Digest::new();
     digest.bytes(text.as_bytes());
@@ -53,7 +53,7 @@ fn sum_of(text: &str) -> String {
 }
 
 impl Shelf {
-    /// The lesson of this id, or of this number in the course (`8`, `08`).
+    /// Finds a lesson by id, file name or number (`8`, `08`).
     pub fn find(name: &str) -> Option<&'static Shelf> {
         SHELF.iter().find(|shelved| {
             let number = name.parse::<u16>().ok();
@@ -61,8 +61,8 @@ impl Shelf {
         })
     }
 
-    /// The lesson to which a link in a lesson leads: `08-a-master-dies.md`, also in a folder, and
-    /// with a heading behind `#`.
+    /// Finds the lesson that a relative link points to, such as `08-a-master-dies.md`, optionally
+    /// with a directory or a `#` fragment.
     pub fn linked(target: &str) -> Option<&'static Shelf> {
         let path = target.split(['#', '?']).next().unwrap_or(target);
         let is_elsewhere = path.contains(':') || path.starts_with("//");
@@ -72,18 +72,19 @@ impl Shelf {
             .find(|shelved| shelved.file == file || file.strip_suffix(".md") == Some(shelved.id))
     }
 
-    /// The lesson's place in the course.
+    /// The lesson's number, from its file name.
     pub fn number(&self) -> u16 {
         let digits = self.file.split('-').next().and_then(|digits| digits.parse().ok());
         digits.expect("the file of a lesson begins with its number")
     }
 
-    /// The checksum of its text.
+    /// The checksum of the lesson's text.
     pub fn sum(&self) -> String {
         self.sum.to_owned()
     }
 
-    /// Its text, if it can be had.
+    /// Returns the text, fetching it if it is not embedded. `None` if the fetch fails or the
+    /// checksum differs.
     pub(super) fn text(&self, fetch: Option<Fetch>) -> Option<Cow<'static, str>> {
         if !self.source.is_empty() {
             return Some(self.source.into());
@@ -91,7 +92,7 @@ impl Shelf {
         fetch?(self.path).filter(|text| sum_of(text) == self.sum).map(Cow::Owned)
     }
 
-    /// What the index of lessons shows.
+    /// Returns the lesson's index entry.
     pub fn describe(&self) -> Shelved {
         let front = FrontMatter::parse(self.front).expect("a test plays every lesson on the shelf");
         Shelved {

@@ -1,4 +1,4 @@
-//! What is shown at one moment, drawn from the session.
+//! Builds the view state for one instant of a session.
 
 use super::answer::{Arrow, Lane, Mark, Shown};
 use super::eyes::Eyes;
@@ -12,15 +12,16 @@ use crate::world::session::{Branch, Session};
 use crate::world::step::Step;
 use crate::world::trace::Trace;
 
-/// Where in the past the learner is: at an event, or between two.
+/// The displayed point of a run: at an event, or between two.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Place {
-    /// The position of the event that is shown; nothing before the first.
+    /// The trace position of the displayed event; `None` before the first.
     pub position: Option<usize>,
     pub at: Time,
 }
 
-/// Draws a place, reached from another one if that lies before it.
+/// Builds the view state at `place`. `before` is the previous cursor; if it is earlier, the
+/// messages in between are included.
 pub fn shown(
     player: &Player,
     moments: &[Moments],
@@ -75,7 +76,7 @@ pub fn shown(
     }
 }
 
-/// The last redirects of programs outside up to a moment.
+/// Returns the last redirects of external clients up to `at`.
 fn redirects(session: &Session, names: &Names, at: Time) -> Vec<view::Redirected> {
     let (world, trace) = (session.world(), session.trace());
     let until = trace.at(at + Span::from_micros(1));
@@ -83,7 +84,7 @@ fn redirects(session: &Session, names: &Names, at: Time) -> Vec<view::Redirected
     world.outside().map_or_else(Vec::new, of)
 }
 
-/// The stage, through whose eyes it is seen.
+/// Builds the stage for the selected viewpoint.
 pub fn stage(world: &World, eyes: &Eyes) -> view::Stage {
     let seen = eyes.by.and_then(|port| view::stage_seen_by(world, port));
     seen.unwrap_or_else(|| view::stage(world))
@@ -103,10 +104,10 @@ fn mark(
     Some(Mark { elapsed: told.elapsed, position, moment, text: told.text, label })
 }
 
-/// How many commands before the shown event, and how many after it, the timeline marks.
+/// The number of commands that the timeline marks on each side of the displayed event.
 const COMMANDS_AROUND: usize = 3;
 
-/// The commands around the shown event that are no moments themselves.
+/// Returns marks for the commands around the displayed event that are not milestones themselves.
 fn commands(trace: &Trace, moments: &Moments, until: usize, origin: Time) -> Vec<Mark> {
     let mark = |&position: &usize| {
         let event = trace.get(position).filter(|_| !moments.is_moment(position))?;
@@ -121,7 +122,7 @@ fn commands(trace: &Trace, moments: &Moments, until: usize, origin: Time) -> Vec
     before.iter().chain(after).filter_map(mark).collect()
 }
 
-/// The first words of a step: `kill 7001`, `GET user:1`, `MEET`.
+/// Returns a short label for a step: `kill 7001`, `GET user:1`, `MEET`.
 fn label_of(step: &Step) -> String {
     const LABEL_MAX: usize = 16;
     let text = step.to_string();
@@ -169,7 +170,7 @@ fn lanes(session: &Session, moments: &[Moments]) -> Vec<Lane> {
     session.branches().iter().zip(moments).enumerate().map(lane).collect()
 }
 
-/// Whether a place is the last that there is to be shown.
+/// Whether `place` is at the end of the run, with no later event to display.
 fn is_present(session: &Session, place: Place) -> bool {
     let trace = session.trace();
     let first_after = place.position.map_or_else(|| trace.at(place.at), |position| position + 1);
@@ -177,7 +178,7 @@ fn is_present(session: &Session, place: Place) -> bool {
     place.at == session.ends_at() && !(first_after..trace.len()).any(is_news)
 }
 
-/// The last fault up to a moment, as it was asked for, and how long ago it was.
+/// Returns the text of the last fault step up to `elapsed`, and how long ago it was.
 fn since_fault(trace: &Trace, marks: &[Mark], elapsed: Span) -> Option<(String, Span)> {
     let is_past_fault = |mark: &&Mark| mark.moment == Moment::Step && mark.elapsed <= elapsed;
     let fault = marks.iter().rev().find(is_past_fault)?;
@@ -187,7 +188,7 @@ fn since_fault(trace: &Trace, marks: &[Mark], elapsed: Span) -> Option<(String, 
     Some((step.strip_prefix("$ ").unwrap_or(&step).to_owned(), ago))
 }
 
-/// The message behind an event: the one that brought it, or the command that a client sends.
+/// Returns the message behind an event: the one that caused it, or the command that a client sends.
 fn arrow(trace: &Trace, told: &Told) -> Option<Arrow> {
     let event = trace.get(told.position)?;
     if let EventKind::Client(note) = &event.kind

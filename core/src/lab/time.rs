@@ -1,23 +1,23 @@
-//! Time as the learner moves through it: the place that is shown goes back and forth over what has
-//! happened, and past the present time is made to pass.
+//! Navigation in time: moving the cursor through the simulated history, and simulating beyond the
+//! present.
 
 use super::Desk;
 use super::shown::Place;
 use crate::view::{self, Direction, Filter};
 use crate::words::{Span, Time};
 
-/// How long a cluster is left alone before the learner is told that nothing will happen by itself.
+/// How many simulated seconds to wait for a milestone before reporting that the cluster is idle.
 const PATIENCE_S: u32 = 60;
 
 impl Desk {
-    /// The moment of the past that is shown; nothing if it is the present.
+    /// The displayed time if it is in the past; `None` at the present.
     pub(super) fn past(&self) -> Option<Span> {
         let is_past = self.place.at < self.player.session().ends_at();
         is_past.then(|| self.place.at.since(self.origin()))
     }
 
-    /// Shows the next (or previous) event that the filter lets through; forward of the last one,
-    /// the present; back of the first one, the beginning.
+    /// Shows the next or previous event that passes `filter`. If there is none, shows the present
+    /// (forward) or the start (back).
     pub(super) fn step(&mut self, direction: Direction, filter: Filter) {
         self.read_moments();
         let session = self.player.session();
@@ -29,7 +29,7 @@ impl Desk {
             Filter::Moments => moments.is_moment(position),
         };
         let found = match (direction, self.place.position) {
-            // Between two events, the one that was last shown as news lies behind.
+            // Between two events, `here` is the earlier one.
             (_, Some(here)) => view::next_shown(trace, here, direction, is_shown),
             (Direction::Forward, None) => {
                 let mut later = self.until()..trace.len();
@@ -54,7 +54,7 @@ impl Desk {
         }
     }
 
-    /// Shows a moment, with the last news before it.
+    /// Moves the cursor to `elapsed`, showing the last notable event up to then.
     pub(super) fn seek(&mut self, elapsed: Span) {
         let at = self.origin() + elapsed;
         let at = at.min(self.player.session().ends_at());
@@ -62,8 +62,7 @@ impl Desk {
         self.go(Place { position, at });
     }
 
-    /// Shows a moment as it was shown before: with this event, or with none, as far as there is
-    /// one by then.
+    /// Restores a saved cursor. `position` is dropped unless that event exists by `elapsed`.
     pub(super) fn show_place(&mut self, elapsed: Span, position: Option<usize>) {
         let session = self.player.session();
         let at = (self.origin() + elapsed).min(session.ends_at());
@@ -78,7 +77,7 @@ impl Desk {
         self.seek(Span::MAX);
     }
 
-    /// Moves on through what is known already, at most to the next moment.
+    /// Advances the cursor by `span` within the simulated history, stopping at the next milestone.
     pub(super) fn pass(&mut self, span: Span) {
         self.read_moments();
         let session = self.player.session();
@@ -98,8 +97,8 @@ impl Desk {
         }
     }
 
-    /// Lets time pass after the present, until there is a moment, or for a minute. What is shown
-    /// stays: the page follows at its own pace.
+    /// Simulates beyond the present until a milestone occurs, for at most a minute. The cursor
+    /// stays put: the front end catches up at its own pace.
     pub(super) fn play_on(&mut self) {
         self.read_moments();
         self.player.leave_lesson("time passes");
@@ -120,7 +119,7 @@ impl Desk {
         self.player.seek(self.place.at);
     }
 
-    /// The last event up to a moment that a person is shown.
+    /// Returns the position of the last notable event at or before `at`.
     fn news_before(&self, at: Time) -> Option<usize> {
         let trace = self.player.session().trace();
         let before = trace.at(at + Span::from_micros(1));
@@ -128,14 +127,14 @@ impl Desk {
         (trace.start()..before).rev().find(is_news)
     }
 
-    /// The last event from a position on that a person is shown.
+    /// Returns the position of the last notable event at or after `position`.
     pub(super) fn news_since(&self, position: usize) -> Option<usize> {
         let trace = self.player.session().trace();
         let is_news = |&position: &usize| trace.get(position).is_some_and(view::is_news);
         (position.max(trace.start())..trace.len()).rev().find(is_news)
     }
 
-    /// Shows a place, or the first moment that there is if that was forgotten.
+    /// Moves the cursor to `place`, clamped to the earliest retained time.
     pub(super) fn go(&mut self, place: Place) {
         let at = place.at.max(self.player.session().begins_at());
         let place = Place { at, ..place };

@@ -1,4 +1,4 @@
-//! What a line prints: the transcript of a step, as `redis-cli --no-raw` would have it.
+//! Step transcripts: a line's output, as `redis-cli --no-raw` would print it.
 
 use super::inspect;
 use crate::lesson::FrontMatter;
@@ -9,7 +9,7 @@ use crate::world::setup::Setup;
 use crate::world::step::{ClientKind, ClientName, Line, Step};
 use crate::world::{Trace, World};
 
-/// Does a line on a session; what it prints.
+/// Executes a step or query on `session` and returns its output lines.
 pub fn perform(session: &mut Session, line: &Line) -> Vec<String> {
     if let Some(hint) = unknown_node(session.world(), line) {
         return vec![format!("(refused) {hint}")];
@@ -33,20 +33,19 @@ pub fn perform(session: &mut Session, line: &Line) -> Vec<String> {
     printed(session.world(), session.trace(), from)
 }
 
-/// The hint that a question or a condition is about a node that there is not: nothing would ever
-/// come of it.
+/// Returns an error hint if a query or a `run until` condition names a node that does not exist.
 fn unknown_node(world: &World, line: &Line) -> Option<String> {
     let is_about_nodes = matches!(line, Line::Ask(_) | Line::Step(Step::RunUntil { .. }));
     let ports = if is_about_nodes { line.ports() } else { Vec::new() };
     ports.into_iter().find_map(|port| world.there(port).err())
 }
 
-/// What clients printed, and what was refused, from a position of the trace on.
+/// Returns the client output and rejections from trace position `from` on.
 pub fn printed(world: &World, trace: &Trace, from: usize) -> Vec<String> {
     trace.from(from).flat_map(|event| lines_of(world, event)).collect()
 }
 
-/// What an event prints.
+/// Returns the output lines of one event.
 pub(crate) fn lines_of(world: &World, event: &Event) -> Vec<String> {
     match &event.kind {
         EventKind::Refused(hint) => vec![format!("(refused) {hint}")],
@@ -61,7 +60,7 @@ pub(crate) fn lines_of(world: &World, event: &Event) -> Vec<String> {
     }
 }
 
-/// A client's name, as it stands before the `>` of its prompt.
+/// Returns a client's name as it appears before the `>` of its prompt.
 fn prompt_name(name: &ClientName) -> String {
     match name {
         ClientName::Cli => String::new(),
@@ -70,7 +69,7 @@ fn prompt_name(name: &ClientName) -> String {
     }
 }
 
-/// The world that a lesson's front matter asks for.
+/// Builds the world setup that a lesson's front matter describes.
 pub fn setup_of(front: &FrontMatter) -> Setup {
     let stage = &front.cluster;
     let mut setup = Setup { seed: stage.seed, ..Setup::default() };

@@ -1,10 +1,10 @@
-//! Whether a goal is what it promises: it takes some doing, its solution reaches it, and nothing
-//! cheaper does.
+//! Goal validation: waiting alone does not reach the goal, its solution does, and nothing cheaper
+//! does.
 //!
-//! The first two are part of every test of a lesson. The last one is a search: every run of fewer
-//! steps than the solution has, out of what the goal allows. There are endlessly many lines, so the
-//! search takes those that the lesson itself uses and the examples of the allowed verbs, each with
-//! every node in the place of every other one. After each step, time passes or it does not.
+//! The first two checks are part of every lesson test. The third is a search over all sequences of
+//! allowed steps that are shorter than the solution. As there are infinitely many possible steps,
+//! the candidates are the lesson's own steps and the examples of the allowed verbs, with every
+//! substitution of nodes. Each step is tried with and without a wait after it.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -19,12 +19,12 @@ use crate::words::{Span, Time};
 use crate::world::session::Session;
 use crate::world::step::{Line, Port, Step, VERBS};
 
-/// So long a state may take to come about.
+/// How long to wait for a goal's state to come about.
 const PATIENCE: Span = Span::from_secs(60);
-/// How long somebody waits between two steps, if they do.
+/// The optional wait between two steps of a search.
 const PAUSE: Span = Span::from_secs(10);
 
-/// What is wrong with a goal that begins at the end of a session, apart from its price.
+/// Validates a goal that starts at the end of `session`, without searching for cheaper solutions.
 pub(super) fn flaws(session: &Session, goal: &Goal) -> Vec<Finding> {
     let mut found = Vec::new();
     let start = session.now();
@@ -37,7 +37,7 @@ pub(super) fn flaws(session: &Session, goal: &Goal) -> Vec<Finding> {
     found
 }
 
-/// Whether the goal is reached in this run, at the latest after some waiting.
+/// Whether this run reaches the goal, either now or after waiting.
 fn comes_true(session: &mut Session, goal: &Goal, since: Time) -> bool {
     if is_reached(session, goal, since) {
         return true;
@@ -48,7 +48,7 @@ fn comes_true(session: &mut Session, goal: &Goal, since: Time) -> bool {
     is_reached(session, goal, now)
 }
 
-/// How long the states must hold; nothing if the goal wants none, so that no time needs to pass.
+/// The longest duration for which a state must hold; `None` if the goal has no state conditions.
 fn longest(goal: &Goal) -> Option<Span> {
     let held = goal.wanted.iter().filter_map(|it| match it.what {
         What::State { held, .. } => Some(held),
@@ -66,7 +66,7 @@ fn flaw_of_solution(mut session: Session, goal: &Goal) -> Option<Finding> {
     let wrong = |line, flaw| Some(Finding::Goal { line, flaw });
     session.fork("a solution");
     let mut since = session.now();
-    // The first error that no condition asks for. It matters only if the goal is missed.
+    // The first error that no condition expects. It matters only if the goal is missed.
     let mut error = None;
     for (index, counter) in goal.solution.iter().enumerate() {
         if index > 0 && is_reached(&session, goal, since) {
@@ -95,7 +95,8 @@ fn flaw_of_solution(mut session: Session, goal: &Goal) -> Option<Finding> {
 }
 
 impl Player {
-    /// Looks for a cheaper solution of each goal of a lesson, in at most so many runs for each.
+    /// Searches for a cheaper solution to each goal of `lesson`, with at most `tries_max` runs per
+    /// goal.
     pub fn search(lesson: Arc<Lesson>, tries_max: usize) -> Vec<Finding> {
         let mut player = Player::in_mode(Arc::clone(&lesson), Mode::Test);
         let mut found = Vec::new();
@@ -126,7 +127,7 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// Tries all runs that begin at the end of this session, the shortest first.
+    /// Tries all step sequences from the end of `session`, shortest first.
     fn look(mut self, session: &Session) -> Option<Flaw> {
         let most = self.goal.par().saturating_sub(1);
         let cheaper = (1..=most).find_map(|count| self.extend(session, count, &mut Vec::new()));
@@ -134,7 +135,8 @@ impl Search<'_> {
         cheaper.map(Flaw::Cheaper).or(is_cut_short.then_some(Flaw::Unproven(self.tries)))
     }
 
-    /// Adds so many steps to a run, the last of which must reach the goal.
+    /// Extends the run by `count` steps, depth first; returns the first sequence that reaches the
+    /// goal.
     fn extend(
         &mut self,
         session: &Session,
@@ -181,7 +183,7 @@ impl Search<'_> {
     }
 }
 
-/// All steps that a search tries.
+/// Returns the candidate steps for a search.
 fn lines_for(lesson: &Lesson, goal: &Goal, session: &Session) -> Vec<Step> {
     let examples = VERBS.iter().filter_map(|verb| Step::parse(verb.example).ok());
     let written = examples.chain(lesson.blocks.iter().flat_map(steps_of));
@@ -211,7 +213,7 @@ fn steps_of(block: &Block) -> Vec<Step> {
     }
 }
 
-/// A line with every node in the place of every node that it names.
+/// Returns `line` with every combination of `ports` substituted for the nodes that it names.
 fn with_other_nodes(line: &str, ports: &[Port]) -> Vec<String> {
     let is_digit = |c: char| c.is_ascii_digit();
     let Some(at) = line.find(is_digit) else { return vec![line.to_owned()] };

@@ -1,15 +1,14 @@
-//! Watching a served cluster: one that real clients use while people look at it.
+//! Watching a served cluster: one that external clients use while users observe it.
 //!
-//! The problem: the cluster belongs to nobody who looks at it, and looking must not hold it up. The
-//! idea: a watcher has snapshots. While the present is shown (*live*), each new snapshot takes the
-//! place of the one before; who goes to the past keeps the snapshot at hand (*behind*), so that it
-//! is a past like any other: read-only, with branches of the watcher's own beside it, that touch
-//! nobody. Going live again throws these away.
+//! No watcher owns the cluster, and watching must not block it, so watchers work on snapshots.
+//! While the present is displayed (*live*), each new snapshot replaces the previous one. A watcher
+//! who seeks into the past (*behind*) keeps the current snapshot and can fork private branches from
+//! it, which affect no one else. Going live again discards them.
 //!
-//! The rule for a front end, for each ask: if [`Lab::wants_snapshot`] says so, hand the newest one
-//! in ([`Lab::refresh`]) first; if [`Lab::is_for_served`] says so, let the served cluster do it,
-//! hand in the snapshot after that, and answer with [`Lab::did`]; everything else goes to
-//! [`Lab::handle`] as ever.
+//! For each request, a front end does the following. If [`Lab::wants_snapshot`] is true, it first
+//! passes the newest snapshot to [`Lab::refresh`]. If [`Lab::is_for_served`] is true, it executes
+//! the request on the served cluster, refreshes, and responds with [`Lab::did`]. Every other
+//! request goes to [`Lab::handle`].
 
 use serde::{Deserialize, Serialize};
 
@@ -22,40 +21,45 @@ use crate::words::{Span, Time};
 use crate::world::session::Session;
 use crate::world::step::{ClientName, Line};
 
-/// How a served cluster is, besides what it shows.
+/// The status of a served cluster: its clock and connections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Served {
+    /// Whether simulated time is running.
     pub clock: Clock,
-    /// How many hundredths of a virtual second go by in a real one.
+    /// The simulation speed, as a percentage of real time.
     pub speed_percent: u32,
-    /// How many connections real clients have.
+    /// The number of external client connections.
     pub clients: u32,
 }
 
-/// Whether the time of a served cluster goes on.
+/// Whether a served cluster's clock is running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Clock {
+    /// Simulated time advances.
     Running,
+    /// Simulated time is stopped.
     Paused,
 }
 
-/// What a watcher is told of the served cluster beside the stage.
+/// The served cluster's status, as reported to a watcher.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Live {
+    /// Whether the watcher sees the present or the past.
     pub view: Watched,
+    /// The cluster's clock and connections.
     pub served: Served,
-    /// How far the served cluster is, whatever is shown.
+    /// The served cluster's current time, regardless of the displayed time.
     pub present: Span,
 }
 
-/// Which moments a watcher is shown.
+/// Whether a watcher sees the present or the past.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Watched {
-    /// The present, whatever it is.
+    /// The present, updated with each snapshot.
     Live,
-    /// The past, up to the snapshot at hand.
+    /// The past, up to the snapshot that the watcher holds.
     Behind,
 }
 
@@ -72,19 +76,19 @@ const NOT_WATCHED: &str = "watch the cluster first";
 const NOT_SERVED: &str = "no cluster is served here: start one with `hashslot serve --redis`";
 
 impl Lab {
-    /// A lab of somebody who watches a served cluster.
+    /// Creates a lab that watches a served cluster, given its first snapshot.
     pub fn watching(session: Session, served: Served) -> Lab {
         let served = Some(Snapshot { session, served });
         Lab { served, ..Lab::default() }
     }
 
-    /// Whether an ask is answered from the newest snapshot.
+    /// Whether the newest snapshot must be passed in before this request is handled.
     pub fn wants_snapshot(&self, ask: &Ask) -> bool {
         let is_live = || self.desk.as_ref().is_some_and(Desk::is_live);
         self.served.is_some() && (matches!(ask, Ask::Watch | Ask::Live) || is_live())
     }
 
-    /// Whether the served cluster itself is to do what is asked.
+    /// Whether this request must be executed on the served cluster itself.
     pub fn is_for_served(&self, ask: &Ask) -> bool {
         let is_live = self.desk.as_ref().is_some_and(Desk::is_live);
         match ask {
@@ -94,7 +98,7 @@ impl Lab {
         }
     }
 
-    /// Takes a newer snapshot in; it is shown unless the watcher is in the past.
+    /// Stores a newer snapshot, and displays it unless the watcher is in the past.
     pub fn refresh(&mut self, session: Session, served: Served) {
         if let Some(desk) = &mut self.desk {
             let present = session.ends_at();
@@ -109,8 +113,8 @@ impl Lab {
         self.served = Some(Snapshot { session, served });
     }
 
-    /// The answer after the served cluster did what was asked, and a snapshot of that was handed
-    /// in: what it printed, or why it did not.
+    /// Builds the response to a request that the served cluster executed; call it after refreshing
+    /// the snapshot. `done` is the output or the error hint.
     pub fn did(&mut self, id: u64, ask: &Ask, done: Result<Vec<String>, String>) -> Response {
         let answered = done.and_then(|printed| {
             let desk = self.desk.as_mut().ok_or(NOT_WATCHED)?;
@@ -123,7 +127,7 @@ impl Lab {
         Response::new(id, answered)
     }
 
-    /// Opens the served cluster, live.
+    /// Opens the served cluster in live mode.
     pub(super) fn watch(&mut self) -> Answered {
         let Snapshot { session, served } = self.served.as_ref().ok_or(NOT_SERVED)?;
         let at = session.ends_at();
@@ -135,7 +139,7 @@ impl Lab {
         Ok(self.lay_out(desk, None))
     }
 
-    /// Goes back to the present of the served cluster.
+    /// Returns to the served cluster's present.
     pub(super) fn go_live(&mut self) -> Answered {
         let desk = self.desk.as_mut().ok_or(NOT_SERVED)?;
         let Snapshot { session, served } = self.served.as_ref().ok_or(NOT_SERVED)?;
@@ -145,7 +149,8 @@ impl Lab {
         Ok(Answer::Shown(Box::new(desk.shown(&self.eyes))))
     }
 
-    /// Refuses what a watcher cannot have done here.
+    /// Rejects requests that this lab cannot handle: setting the clock, or opening a lesson while
+    /// watching.
     pub(super) fn allow(&self, ask: &Ask) -> Result<(), &'static str> {
         match ask {
             Ask::Clock { .. } if self.served.is_none() => Err(NOT_SERVED),
@@ -160,12 +165,12 @@ impl Lab {
     }
 }
 
-/// What a desk knows of the served cluster that lies on it.
+/// The watch state of an open served cluster.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Watching {
     view: Watched,
     served: Served,
-    /// Where the newest snapshot ends.
+    /// The end time of the newest snapshot.
     present: Time,
 }
 
@@ -174,8 +179,8 @@ impl Desk {
         matches!(self.watch, Some(Watching { view: Watched::Live, .. }))
     }
 
-    /// Shows the present of a newer snapshot. The first run of it is that of the one before, longer
-    /// by what has happened since, so its moments are read on from there.
+    /// Displays the present of a newer snapshot. Its main branch extends the previous snapshot's,
+    /// so that branch's milestone index is kept.
     fn renew(&mut self, session: Session, served: Served) {
         let present = session.ends_at();
         let before = Place { at: self.place.at.min(present), ..self.place };
@@ -188,7 +193,8 @@ impl Desk {
         self.watch = Some(Watching { view: Watched::Live, served, present });
     }
 
-    /// Refuses what a watcher may not ask at all, and leaves the present for what is behind it.
+    /// Rejects requests that are invalid for a watcher, and leaves live mode on navigation
+    /// requests.
     pub(super) fn prepare_to_watch(&mut self, ask: &Ask) -> Result<(), &'static str> {
         let Some(watching) = &mut self.watch else { return Ok(()) };
         match ask {
@@ -214,7 +220,7 @@ impl Desk {
         Some(Live { view, served, present: present.since(self.origin()) })
     }
 
-    /// The node at which the following client stands.
+    /// The port of the node that the `redis-cli -c` client is connected to.
     pub(super) fn cli_at(&self) -> u16 {
         let world = self.player.session().world();
         let cli = world.client(&ClientName::Cli);

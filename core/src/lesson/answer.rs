@@ -1,20 +1,19 @@
-//! When an option of a prediction matches what a step printed.
+//! Matching of a prediction's options against a step's output.
 //!
-//! Options are compared by kind and content, not by every letter: an error counts by its code, a
-//! MOVED or ASK by whom it names. What `redis-cli -c` says about a redirect on the way counts only
-//! if the option says it too. What other clients hear in the meantime counts if any option of the
-//! question says such a thing: then it is what the question is about. Everything else is compared
-//! as expected output is.
+//! Options are compared by kind and content, not verbatim: an error matches by its code, a MOVED or
+//! ASK also by its target address. The redirect notes of `redis-cli -c` are compared only if the
+//! option contains one. Asynchronous output of other clients is compared only if some option of the
+//! question contains such a line. Everything else is compared like expected output.
 //!
-//! Two options may differ only behind the code, `(error) ERR a` and `(error) ERR b`. Then every
-//! letter counts: see [`right_options`].
+//! If two options differ only after the error code (`(error) ERR a`, `(error) ERR b`), they are
+//! compared verbatim: see [`right_options`].
 
 use super::expected::{ExpectedLine, Ids, Order, matches, trimmed};
 use super::predict::Choice;
 use crate::world::step::ClientName;
 
-/// Which options say what the step printed. Of several errors with the code of the one that was
-/// printed, only what matches word for word is right.
+/// Returns the indices of the options that match `output`. If several errors match by code, only
+/// verbatim matches are returned.
 pub(super) fn right_options(options: &[Choice], output: &[String], ids: &Ids) -> Vec<usize> {
     let output = &heard_in(options, output);
     let is_right = |option: &Choice| is_same(&option.output, output, &mut ids.clone());
@@ -26,8 +25,8 @@ pub(super) fn right_options(options: &[Choice], output: &[String], ids: &Ids) ->
     right.into_iter().filter(says_all).collect()
 }
 
-/// Whether an option is right among all of them, after a counter-run. One with the same code as the
-/// error that was printed is wrong only if another option has its very words.
+/// Whether option `index` matches `output`, the result of a counter-run. A match by error code
+/// alone counts unless another option matches verbatim.
 pub(super) fn is_right_option(
     options: &[Choice],
     index: usize,
@@ -41,7 +40,8 @@ pub(super) fn is_right_option(
     is_same(&own.output, output, &mut ids.clone()) && (says_all(own) || !is_taken())
 }
 
-/// The output, without what other clients hear if no option says such a thing.
+/// Returns `output` without the asynchronous output of other clients, unless an option contains
+/// such a line.
 fn heard_in(options: &[Choice], output: &[String]) -> Vec<String> {
     let says_late = options.iter().any(|option| has_late(&option.output));
     output.iter().filter(|line| says_late || !is_late(line)).cloned().collect()
@@ -55,7 +55,7 @@ fn is_error(option: &[ExpectedLine]) -> bool {
     matches!(option, [line] if error(&line.text).is_some())
 }
 
-/// Whether an answer that stands alone says what the step printed.
+/// Whether `option` matches a step's `output`, without regard to any other options.
 pub fn is_answer(option: &[ExpectedLine], output: &[String], ids: &mut Ids) -> bool {
     let is_heard = |line: &&String| has_late(option) || !is_late(line);
     let output: Vec<String> = output.iter().filter(is_heard).cloned().collect();
@@ -66,24 +66,25 @@ fn is_same(option: &[ExpectedLine], output: &[String], ids: &mut Ids) -> bool {
     is_whole(option, output, ids) || is_same_error(option, &compared(option, output))
 }
 
-/// Whether the option says it word for word.
+/// Whether `option` matches `output` in full, not just by error code.
 fn is_whole(option: &[ExpectedLine], output: &[String], ids: &mut Ids) -> bool {
     matches(option, &compared(option, output), Order::Ordered, ids)
 }
 
-/// The part of the output with which the option is compared.
+/// Trims `output`, and drops its redirect notes unless `option` contains one.
 fn compared(option: &[ExpectedLine], output: &[String]) -> Vec<String> {
     let says_redirect = option.iter().any(|line| is_redirect_note(&line.text));
     let counts = |line: &&String| says_redirect || !is_redirect_note(line);
     trimmed(output).iter().filter(counts).cloned().collect()
 }
 
-/// Whether a line is what a client heard outside of its own step: `app< "world"`.
+/// Whether `line` is asynchronous output, received by a client outside its own step:
+/// `app< "world"`.
 fn is_late(line: &str) -> bool {
     line.split_once("< ").is_some_and(|(name, _)| ClientName::parse(name).is_some())
 }
 
-/// Whether a line says that `redis-cli -c` followed a redirect.
+/// Whether `line` is the note that `redis-cli -c` prints when it follows a redirect.
 pub(super) fn is_redirect_note(line: &str) -> bool {
     line.starts_with("-> Redirected to slot ")
 }
@@ -93,7 +94,7 @@ fn is_same_error(option: &[ExpectedLine], output: &[String]) -> bool {
     error(&option.text).is_some_and(|expected| error(output) == Some(expected))
 }
 
-/// What counts in an error: its code, and of MOVED and ASK the address that it names.
+/// Parses an error line into its code and, for MOVED and ASK, the target address.
 fn error(line: &str) -> Option<(&str, Option<&str>)> {
     let mut words = line.strip_prefix("(error) ")?.split(' ');
     let code = words.next()?;
@@ -103,8 +104,8 @@ fn error(line: &str) -> Option<(&str, Option<&str>)> {
     }
 }
 
-/// Whether a redirect names the right address, but another slot than the one that was printed. It
-/// is the right answer all the same; the author has to correct it.
+/// Whether `option` and `output` are both redirects, with different slots. The option can still be
+/// the correct answer, but the author has to fix the slot.
 pub(super) fn has_other_slot(option: &[ExpectedLine], output: &[String]) -> bool {
     let slot = |line: &str| {
         let mut words = line.strip_prefix("(error) ")?.split(' ');
@@ -115,7 +116,7 @@ pub(super) fn has_other_slot(option: &[ExpectedLine], output: &[String]) -> bool
     slot(&option.text).zip(slot(output)).is_some_and(|(said, printed)| said != printed)
 }
 
-/// The code of the error that a line of output shows.
+/// Returns the error code of an `(error) ...` output line.
 pub(super) fn error_code(line: &str) -> Option<&str> {
     line.strip_prefix("(error) ")?.split(' ').next()
 }

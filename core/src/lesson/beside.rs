@@ -1,16 +1,16 @@
-//! What lies beside a lesson: pictures, and other lessons.
+//! Resolution of a lesson's relative URLs: images and links to other lessons.
 //!
-//! The problem: a lesson travels as one text, in a link or as a file that is dropped on the page,
-//! and what is in other files stays behind. The idea: whoever can read those files writes a picture
-//! into the lesson, in the place of its address, and in the place of another lesson's address the
-//! one under which the page finds it.
+//! A lesson is shared as a single text (in a link, or as a file dropped on the web app), without
+//! the files next to it. A caller that can read those files therefore inlines images as `data:`
+//! URLs and rewrites links to other lessons into URLs that the web app resolves.
 
 use pulldown_cmark::{Event, Parser, Tag};
 
 use super::markdown::{PICTURES, extensions};
 
-/// The lesson with every picture that `read` finds by its address, as it is written in the text.
-/// What is given back is the picture's kind, `png` and so on, and its bytes in base64.
+/// Returns `source` with its relative image URLs replaced by `data:` URLs. `read` maps a URL, as
+/// written, to the image's MIME subtype (such as `png`) and its base64 content; `None` leaves the
+/// URL unchanged.
 pub fn with_pictures(
     source: &str,
     mut read: impl FnMut(&str) -> Option<(&'static str, String)>,
@@ -24,7 +24,8 @@ pub fn with_pictures(
     })
 }
 
-/// The lesson with another address in each link for which `find` has one.
+/// Returns `source` with each relative link target replaced by the result of `find`, unless that is
+/// `None`.
 pub fn with_links(source: &str, find: impl FnMut(&str) -> Option<String>) -> String {
     let address = |tag: Tag| match tag {
         Tag::Link { dest_url, .. } => Some(dest_url.into_string()),
@@ -33,7 +34,8 @@ pub fn with_links(source: &str, find: impl FnMut(&str) -> Option<String>) -> Str
     with_addresses(source, address, find)
 }
 
-/// The text with what `find` has for the addresses that lead to a file beside it.
+/// Replaces each relative URL selected by `address_of` with the result of `find`, unless that is
+/// `None`.
 fn with_addresses(
     source: &str,
     address_of: fn(Tag) -> Option<String>,
@@ -44,7 +46,7 @@ fn with_addresses(
     for (event, place) in Parser::new_ext(source, extensions()).into_offset_iter() {
         let Event::Start(tag) = event else { continue };
         let Some(address) = address_of(tag) else { continue };
-        // The address may also be written elsewhere, for many places: `![nodes][1]`.
+        // A reference-style link such as `![nodes][1]` has its URL elsewhere.
         let Some(at) = source[place.clone()].rfind(&*address) else { continue };
         let begin = place.start + at;
         if address.is_empty() || address.contains(':') || begin < copied {
@@ -59,7 +61,7 @@ fn with_addresses(
     whole
 }
 
-/// The kind of picture that a file of this name holds, if lessons may show it.
+/// Returns the image MIME subtype for a file name, or `None` if lessons do not support that format.
 pub fn kind_of_picture(name: &str) -> Option<&'static str> {
     let (_, ending) = name.rsplit_once('.')?;
     let kind = match &*ending.to_ascii_lowercase() {

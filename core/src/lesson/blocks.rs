@@ -1,4 +1,4 @@
-//! The body of a lesson: its live blocks, and the prose between them.
+//! Splits a lesson's body into interactive (live) blocks and the prose between them.
 
 use std::ops::Range;
 
@@ -12,11 +12,11 @@ use super::markdown::{Markdown, extensions};
 use super::names::Names;
 use super::{Block, Prose, goal, lab, look, normalize, predict, quiz};
 
-/// A live block: its info string and its lines.
+/// A fenced interactive block: its attributes and its lines.
 pub(super) struct Fence<'a> {
-    /// The line of the opening fence, from 1.
+    /// The 1-based line number of the opening fence.
     pub line: usize,
-    /// Where the block can hold.
+    /// The targets on which the block can run.
     pub place: Where,
     /// Whether the info string has the word `setup`.
     pub is_setup: bool,
@@ -24,7 +24,7 @@ pub(super) struct Fence<'a> {
     pub lines: Vec<&'a str>,
 }
 
-/// A line of a live block, and its number in the file.
+/// A line of an interactive block, with its 1-based line number in the file.
 #[derive(Clone, Copy)]
 pub(super) struct Row<'a> {
     pub number: usize,
@@ -39,20 +39,21 @@ impl<'a> Fence<'a> {
     }
 }
 
-/// Where a block can hold.
+/// The targets on which a `lab` block can run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Where {
+    /// The simulator or a real cluster.
     Anywhere,
-    /// `on=simulator`: no live cluster can be made to do this.
+    /// `on=simulator`: a real cluster cannot reproduce the block.
     Simulator,
 }
 
-/// Marks a `lab` block that runs without a press.
+/// Info-string attribute of a `lab` block that runs automatically.
 const SETUP: &str = "setup";
 
 type Read = fn(&Fence, &mut Findings, &mut Names) -> Option<Block>;
 
-/// The kinds of live block: the first word of the info string, and what reads it.
+/// The interactive block kinds: the first word of the info string, and the block's parser.
 const KINDS: &[(&str, Read)] = &[
     ("lab", lab::read),
     ("predict", predict::read),
@@ -61,7 +62,7 @@ const KINDS: &[(&str, Read)] = &[
     ("goal", goal::read),
 ];
 
-/// Reads the body, which begins at this line, counted from 0.
+/// Parses the lesson body, which starts at the 0-based line `body`.
 pub(super) fn read(body: usize, findings: &mut Findings, names: &mut Names) -> Vec<Block> {
     let source = markdown(findings.lines().iter().skip(body).copied());
     let line_ends: Vec<usize> = source.match_indices('\n').map(|(at, _)| at).collect();
@@ -86,17 +87,17 @@ pub(super) fn read(body: usize, findings: &mut Findings, names: &mut Names) -> V
     blocks
 }
 
-/// Lines as one text, with their block markers in ASCII.
+/// Joins lines into one text, normalizing block markers to ASCII.
 fn markdown<'a>(lines: impl Iterator<Item = &'a str>) -> String {
     lines.map(normalize::markdown_line).collect::<Vec<_>>().join("\n")
 }
 
-/// A fenced block, as Markdown has it.
+/// A fenced code block found by the Markdown parser.
 struct Found {
-    /// The bytes of the block, with its fences.
+    /// The block's byte range, including its fences.
     range: Range<usize>,
     info: String,
-    /// How deep it lies in lists and quotes.
+    /// Nesting depth in lists and quotes.
     depth: usize,
 }
 
@@ -118,7 +119,8 @@ fn fences(source: &str) -> Vec<Found> {
     found
 }
 
-/// What reads a block, if it is a live one and stands where it may.
+/// Returns the name and parser of an interactive block. Returns `None` for other blocks, and
+/// reports one that is nested in a list or quote.
 fn kind_of(found: &Found, line: usize, findings: &mut Findings) -> Option<(&'static str, Read)> {
     let word = found.info.split_whitespace().next()?;
     let Some((name, read)) = KINDS.iter().find(|(name, _)| *name == word) else {
@@ -133,7 +135,8 @@ fn kind_of(found: &Found, line: usize, findings: &mut Findings) -> Option<(&'sta
     Some((name, *read))
 }
 
-/// `Lab` or `labs` would silently be a block of plain text.
+/// Reports near misses such as `Lab` or `labs`, which would otherwise silently be plain code
+/// blocks.
 fn warn_if_nearly(word: &str, line: usize, findings: &mut Findings) {
     let lower = word.to_ascii_lowercase();
     let singular = lower.strip_suffix('s').unwrap_or(&lower);
@@ -151,7 +154,8 @@ fn column_of(text: &str, word: &str) -> usize {
     before.chars().count() + 1
 }
 
-/// The lines of a live block; none if it is never closed.
+/// Extracts an interactive block's lines and attributes. Reports an error and returns `None` if the
+/// block is unclosed or an attribute is unknown.
 fn open<'a>(found: &Found, line: usize, findings: &mut Findings<'a>) -> Option<Fence<'a>> {
     let opening = findings.lines()[line - 1];
     let indent = opening.len() - opening.trim_start().len();
@@ -188,7 +192,7 @@ fn open<'a>(found: &Found, line: usize, findings: &mut Findings<'a>) -> Option<F
     Some(Fence { line, place, is_setup, lines })
 }
 
-/// Whether a line would begin a block, if the one around it were closed.
+/// Whether `text` would open a fenced block if the enclosing one were closed.
 fn opens_block(text: &str, mark: char, width: usize) -> bool {
     let fence = text.trim_start();
     let info = fence.trim_start_matches(mark);
@@ -199,7 +203,8 @@ fn opens_block(text: &str, mark: char, width: usize) -> bool {
         && !info.contains('`')
 }
 
-/// The line, from 1, of a block of any kind that the text does not close.
+/// Returns the 1-based line of the last top-level fenced block, of any kind, if that block is
+/// unclosed.
 pub(super) fn unclosed(source: &str) -> Option<usize> {
     let source = markdown(source.lines());
     let last = fences(&source).into_iter().rfind(|found| found.depth == 0)?;
@@ -211,7 +216,7 @@ pub(super) fn unclosed(source: &str) -> Option<usize> {
     (!is_closed).then(|| source[..last.range.start].matches('\n').count() + 1)
 }
 
-/// What follows the kind in the info string.
+/// Parses the `on=` attribute of the info string. Reports an unknown attribute and returns `None`.
 fn place_of(found: &Found, line: usize, findings: &mut Findings) -> Option<Where> {
     let is_lab = found.info.split_whitespace().next() == Some("lab");
     let mut words = found.info.split_whitespace().filter(|&word| !(is_lab && word == SETUP));

@@ -1,4 +1,4 @@
-//! The key `config` of the front matter: a redis.conf for every node.
+//! The front matter key `config`: a redis.conf for every node.
 
 use super::diagnostic::Findings;
 use super::front::{FrontMatter, Stage};
@@ -6,7 +6,8 @@ use super::settings::Placed;
 use crate::node::{Config, Switch};
 use crate::words::Span;
 
-/// Checks the text, and gives the stage its `cluster-node-timeout`.
+/// Validates the `config` text, applies its `cluster-node-timeout` to `stage`, and returns the
+/// text.
 pub(super) fn read(
     text: Option<Placed<String>>,
     stage: Option<&mut Stage>,
@@ -26,12 +27,12 @@ pub(super) fn read(
 }
 
 impl FrontMatter {
-    /// Applies [`FrontMatter::config`], and returns the directives without effect.
+    /// Applies [`FrontMatter::config`] to `config` and returns the directives that have no effect.
     pub fn configure(&self, config: &mut Config) -> Vec<String> {
         config.load(&self.config).unwrap_or_default()
     }
 
-    /// The sentence that names the directives of `config` without effect.
+    /// Returns a note listing the `config` directives that have no effect, if there are any.
     pub fn config_note(&self) -> Option<String> {
         let mut config = Config::default();
         if self.cluster.is_standalone || self.cluster.sentinels > 0 {

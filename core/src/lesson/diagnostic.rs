@@ -1,4 +1,4 @@
-//! Diagnostics: a mistake in a lesson, shown with the text at fault underlined.
+//! Diagnostics: errors in a lesson, rendered with the offending text underlined.
 
 use std::fmt::Write;
 
@@ -6,46 +6,50 @@ use serde::{Deserialize, Serialize};
 
 use crate::words::{TextError, Unreadable, is_cjk};
 
-/// A mistake in a file.
+/// An error at a position in a file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Diagnostic {
+    /// The file name.
     pub file: String,
-    /// From 1.
+    /// The 1-based line number.
     pub line: usize,
-    /// In characters, from 1.
+    /// The 1-based column, in characters.
     pub column: usize,
-    /// How many characters are at fault; 0 if something is missing there.
+    /// The length of the offending text in characters; 0 if something is missing at this position.
     pub length: usize,
+    /// The description of the error.
     pub message: String,
-    /// What would have been right.
+    /// Advice on how to fix the error.
     pub help: String,
-    /// The line of the file, for the underlining.
+    /// The source line, for underlining.
     pub text: String,
 }
 
-/// Whether a text may carry the colour codes of a terminal.
+/// Whether rendered text uses ANSI colour codes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Colour {
+    /// No colour codes.
     Plain,
+    /// ANSI colour codes.
     Ansi,
 }
 
-/// The longest part of a line that is shown, in characters.
+/// The maximum number of characters of a source line that are shown.
 const SHOWN_MAX: usize = 120;
 
 impl Diagnostic {
-    /// Why a file is not read.
+    /// Creates the diagnostic for a file that cannot be read as text.
     pub fn of_file(file: &str, unreadable: Unreadable) -> Diagnostic {
         let Unreadable { line, error, text } = unreadable;
         diagnostic(file, &text, line, error)
     }
 
-    /// The diagnostic as text of a few lines, with a newline at the end.
+    /// Renders the diagnostic as a multi-line error that ends with a newline.
     pub fn render(&self, colour: Colour) -> String {
         self.render_as("error", "1;31", colour)
     }
 
-    /// Like [`Diagnostic::render`], for a difference that fails no test.
+    /// Renders the diagnostic as a note, for a difference that does not fail a test.
     pub fn render_note(&self, colour: Colour) -> String {
         self.render_as("note", "1;33", colour)
     }
@@ -80,7 +84,7 @@ impl Diagnostic {
         text
     }
 
-    /// The part of the line that is shown, and the column of the mistake in it.
+    /// Returns the visible part of the source line and the error's column within it.
     fn window(&self) -> (String, usize) {
         let skipped = match self.column > SHOWN_MAX - 20 {
             true => self.column - 40,
@@ -101,21 +105,21 @@ fn visible(character: char) -> char {
     }
 }
 
-/// All mistakes as text, a blank line between them.
+/// Renders all diagnostics, separated by blank lines.
 pub fn render_all(diagnostics: &[Diagnostic], colour: Colour) -> String {
     let texts: Vec<String> =
         diagnostics.iter().map(|diagnostic| diagnostic.render(colour)).collect();
     texts.join("\n")
 }
 
-/// A file and the mistakes found in it so far.
+/// Collects the diagnostics of one file.
 pub(super) struct Findings<'a> {
     file: &'a str,
     lines: Vec<&'a str>,
     found: Vec<Diagnostic>,
 }
 
-/// No more mistakes than this are collected from one file.
+/// The maximum number of diagnostics collected per file.
 const FOUND_MAX: usize = 50;
 
 impl<'a> Findings<'a> {
@@ -127,7 +131,7 @@ impl<'a> Findings<'a> {
         &self.lines
     }
 
-    /// Reports a mistake in a line, numbered from 1.
+    /// Reports an error on the 1-based `line`.
     pub fn add(&mut self, line: usize, error: TextError) {
         if self.found.len() < FOUND_MAX {
             let text = self.lines.get(line.wrapping_sub(1)).copied().unwrap_or("");
@@ -135,7 +139,7 @@ impl<'a> Findings<'a> {
         }
     }
 
-    /// Reports a mistake that concerns all of a line.
+    /// Reports an error that spans the whole 1-based `line`.
     pub fn add_line(&mut self, line: usize, message: impl Into<String>, help: impl Into<String>) {
         let text = self.lines.get(line - 1).copied().unwrap_or("");
         let indent = text.chars().take_while(|c| c.is_whitespace()).count();
@@ -143,14 +147,14 @@ impl<'a> Findings<'a> {
         self.add(line, TextError::new(indent + 1, length, message, help));
     }
 
-    /// The mistakes, in the order of the file.
+    /// Returns the diagnostics, sorted by position.
     pub fn finish(mut self) -> Vec<Diagnostic> {
         self.found.sort_by_key(|found| (found.line, found.column));
         self.found
     }
 }
 
-/// A mistake in the line with this text, numbered from 1.
+/// Creates a diagnostic for the 1-based `line`, whose content is `text`.
 pub(super) fn diagnostic(file: &str, text: &str, line: usize, error: TextError) -> Diagnostic {
     Diagnostic {
         file: file.to_owned(),
@@ -163,7 +167,7 @@ pub(super) fn diagnostic(file: &str, text: &str, line: usize, error: TextError) 
     }
 }
 
-/// The lines of a text without their ends, `\r\n` or `\n`.
+/// Splits `source` into lines, stripping `\r\n` or `\n`.
 fn lines_of(source: &str) -> Vec<&str> {
     let lines = source.split('\n');
     lines.map(|line| line.strip_suffix('\r').unwrap_or(line)).collect()

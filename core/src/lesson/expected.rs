@@ -1,9 +1,9 @@
-//! Expected output: what the lines after a step must be.
+//! Expected output: patterns for the lines that a step prints.
 //!
-//! A line is compared as it stands, but for `<any>`, `<int>`, `<ms>` and `<id 7001>` in it; `...`
-//! alone stands for zero or more lines. A leading backslash makes the rest of the line plain text.
-//! With `unordered`, lines are compared as a set, without the numbers of an array's elements.
-//! Trailing blank lines do not count.
+//! A line is compared literally, except for the wildcards `<any>`, `<int>`, `<ms>` and `<id 7001>`;
+//! `...` on its own matches zero or more lines. A leading backslash makes the rest of the line
+//! literal. With `unordered`, lines are compared as a set, ignoring array element numbers. Trailing
+//! blank lines are ignored.
 
 use std::collections::BTreeMap;
 
@@ -15,25 +15,27 @@ use crate::world::step::{Line, Port};
 /// One line of expected output.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExpectedLine {
-    /// In the file, from 1.
+    /// The 1-based line number in the file.
     pub line: usize,
-    /// As written in the lesson.
+    /// The line as written in the lesson.
     pub text: String,
+    /// The pattern parsed from `text`.
     pub pattern: Pattern,
 }
 
-/// What a line of output must look like.
+/// A pattern for output lines.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Pattern {
     /// `...`: zero or more lines.
     Lines,
-    /// One line, made of these pieces.
+    /// One line: a sequence of literals and wildcards.
     Pieces(Vec<Piece>),
 }
 
-/// A part of a line.
+/// A literal or wildcard within a line pattern.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Piece {
+    /// Literal text.
     Text(String),
     /// `<any>`: any characters, or none.
     Any,
@@ -45,14 +47,16 @@ pub enum Piece {
     Id(Port),
 }
 
-/// Whether the order of the lines counts.
+/// Whether the order of output lines matters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Order {
+    /// Lines must match in order.
     Ordered,
+    /// Lines are compared as a set, ignoring array element numbers.
     Unordered,
 }
 
-/// The node ids met so far: `<id 7001>` stands for the same id wherever it is written.
+/// The node ids bound so far: `<id 7001>` must match the same id wherever it appears.
 pub type Ids = BTreeMap<Port, String>;
 
 impl ExpectedLine {
@@ -66,7 +70,7 @@ impl ExpectedLine {
         ExpectedLine { line, text: text.to_owned(), pattern }
     }
 
-    /// A line that this one would match, with this number for a number.
+    /// Returns a sample line for this pattern, with `number` in place of numeric wildcards.
     pub(super) fn example(&self, number: usize) -> String {
         let Pattern::Pieces(pieces) = &self.pattern else { return self.text.clone() };
         let example = |piece: &Piece| match piece {
@@ -79,7 +83,7 @@ impl ExpectedLine {
     }
 }
 
-/// A line of output as a lesson must write it to expect exactly that.
+/// Escapes a line of output so that, as expected output in a lesson, it matches itself literally.
 pub fn escape(output: &str) -> String {
     let looks_special = Line::has_prompt(output)
         || super::lab::is_nearly_prompt(output)
@@ -117,7 +121,7 @@ fn pieces(text: &str) -> Vec<Piece> {
     pieces
 }
 
-/// The wildcard at the beginning of a text, and what follows it.
+/// Parses a wildcard at the start of `text`; returns it and the remaining text.
 fn wildcard(text: &str) -> Option<(Piece, &str)> {
     let (name, after) = text.strip_prefix('<')?.split_once('>')?;
     let piece = match name {
@@ -135,7 +139,7 @@ pub fn trimmed(output: &[String]) -> &[String] {
     &output[..kept.map_or(0, |last| last + 1)]
 }
 
-/// Whether the output is as expected; if so, the ids that it shows are remembered.
+/// Whether `output` matches `expected`. On a match, newly bound node ids are added to `ids`.
 pub fn matches(expected: &[ExpectedLine], output: &[String], order: Order, ids: &mut Ids) -> bool {
     let output = trimmed(output);
     let found = match order {
@@ -147,8 +151,9 @@ pub fn matches(expected: &[ExpectedLine], output: &[String], order: Order, ids: 
     is_match
 }
 
-/// Tries lines from the first on; `...` takes as few as it can. `reached` has each number of output
-/// lines that the expected lines so far can match, ascending, with the ids of one such match.
+/// Matches lines in order; `...` is non-greedy. Returns the id bindings on a match. `reached`
+/// holds, ascending, each number of output lines that the expected lines so far can match, with the
+/// ids of one such match.
 fn match_in_order(expected: &[ExpectedLine], output: &[String], ids: &Ids) -> Option<Ids> {
     let mut reached = vec![(0, ids.clone())];
     for line in expected {
@@ -168,7 +173,8 @@ fn match_in_order(expected: &[ExpectedLine], output: &[String], ids: &Ids) -> Op
     reached.pop().filter(|(count, _)| *count == output.len()).map(|(_, ids)| ids)
 }
 
-/// Pairs each expected line with another line of output; `...` allows lines without a partner.
+/// Matches each expected line to a distinct output line, in any order; `...` allows extra output
+/// lines.
 fn match_as_set(expected: &[ExpectedLine], output: &[String], ids: &Ids) -> Option<Ids> {
     let patterns: Vec<Vec<Piece>> = expected.iter().filter_map(unnumbered_pieces).collect();
     let may_have_more = expected.iter().any(|line| line.pattern == Pattern::Lines);
@@ -212,7 +218,8 @@ fn without_literals(
     missing.values().all(|&count| count == 0).then_some((patterns, output))
 }
 
-/// Finds a line for a pattern, moving earlier pairs out of the way if they have another choice.
+/// Augmenting-path step of bipartite matching: assigns a line to `pattern`, reassigning earlier
+/// patterns if needed.
 fn pair(
     pattern: usize,
     patterns: &[Vec<Piece>],
@@ -251,7 +258,7 @@ fn unnumbered_pieces(line: &ExpectedLine) -> Option<Vec<Piece>> {
     }
 }
 
-/// An array's element without its number: `2) "b"` is `"b"`.
+/// Strips an array element's number: `2) "b"` becomes `"b"`.
 fn unnumbered(line: &str) -> &str {
     let text = line.trim_start();
     match text.split_once(") ") {
@@ -260,10 +267,10 @@ fn unnumbered(line: &str) -> &str {
     }
 }
 
-/// Whether a line is made of the pieces; if so, the ids known after it.
+/// Matches `text` against `pieces`; on a match, returns the updated id bindings.
 fn match_line(pieces: &[Piece], text: &str, ids: &Ids) -> Option<Ids> {
     let text = &*Typed::Output.line(text.trim_end());
-    // Where the pieces so far can end, with the ids on one way to get there.
+    // The offsets at which the pieces so far can end, each with the ids of one such match.
     let mut ends: BTreeMap<usize, Ids> = BTreeMap::default();
     ends.insert(0, ids.clone());
     for piece in pieces {
@@ -278,7 +285,7 @@ fn match_line(pieces: &[Piece], text: &str, ids: &Ids) -> Option<Ids> {
     ends.remove(&text.len())
 }
 
-/// Where a piece that begins at `start` can end.
+/// Returns each offset at which `piece` can end when matched from `start`, with the id bindings.
 fn piece_ends(piece: &Piece, text: &str, start: usize, ids: &Ids) -> Vec<(usize, Ids)> {
     let rest = &text[start..];
     let digits = |from: usize| -> Vec<(usize, Ids)> {
@@ -306,7 +313,8 @@ fn piece_ends(piece: &Piece, text: &str, start: usize, ids: &Ids) -> Vec<(usize,
 
 const ID_LENGTH: usize = 40;
 
-/// The ids known after reading the id of a node at the beginning of the text.
+/// Matches the id of node `port` at the start of `rest`; on a match, returns the updated id
+/// bindings.
 fn id_end(port: Port, rest: &str, ids: &Ids) -> Option<Ids> {
     let is_hex = |byte: &u8| matches!(byte, b'0'..=b'9' | b'a'..=b'f');
     let id = rest.get(..ID_LENGTH)?;

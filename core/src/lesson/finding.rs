@@ -1,4 +1,4 @@
-//! What a run shows to be wrong in a lesson.
+//! Findings: errors in a lesson that are detected by running it.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,49 +9,49 @@ use super::diagnostic::{Diagnostic, diagnostic};
 use super::expected::{ExpectedLine, Ids, Order, Pattern, matches, trimmed};
 use super::{Exchange, Lesson};
 
-/// A place where the run and the lesson disagree.
+/// A discrepancy between a lesson and its run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Finding {
-    /// A step of a `lab` printed something else.
+    /// A step of a `lab` block printed unexpected output.
     Output(Mismatch),
-    /// No option of a prediction matches what the step in `line` printed.
+    /// No option of a prediction matches the output of the step on `line`.
     NoOption { line: usize, got: Vec<String> },
-    /// Two options match; the lines of both.
+    /// Two options of a prediction match; `first` and `second` are their line numbers.
     TwoOptions { first: usize, second: usize, got: Vec<String> },
-    /// The option that matches carries a rule that forbids it.
+    /// The matching option has a `never:` rule.
     Forbidden { option: usize, got: Vec<String> },
-    /// After its counter-run the option is not what the step prints. `line` is that of the last
+    /// An option does not match the step's output after its counter-run. `line` is that of the last
     /// `counter:`.
     Counter { line: usize, got: Vec<String> },
-    /// A goal is not what it promises.
+    /// A goal failed validation.
     Goal { line: usize, flaw: Flaw },
-    /// The option that matches names another slot than the redirect that was printed.
+    /// The matching option names a different slot than the printed redirect.
     OtherSlot { option: usize, got: Vec<String> },
-    /// A counter-run does not make its option right, and its step in `line` printed this error.
+    /// A counter-run failed to make its option match, and its step on `line` printed `error`.
     CounterError { line: usize, error: String },
 }
 
-/// What can be wrong with a goal.
+/// The reason why a goal failed validation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Flaw {
-    /// It is reached by waiting.
+    /// The goal is reached by just waiting.
     Idle,
-    /// A step of the solution was refused.
+    /// A step of the solution was rejected, with this hint.
     Refused(String),
-    /// After the solution, a condition is not true.
+    /// A condition is false after the solution has run.
     Missed,
-    /// The solution has reached the goal before this step.
+    /// The solution reaches the goal before this step.
     Needless,
     /// The solution follows redirects, and each costs one more step.
     Redirected,
-    /// There is a solution that costs less.
+    /// These steps are a cheaper solution.
     Cheaper(Vec<String>),
-    /// The search for one ended after so many runs, and there are more.
+    /// The search for a cheaper solution stopped after this many runs without being exhaustive.
     Unproven(usize),
 }
 
 impl Flaw {
-    /// What is wrong, and what to do.
+    /// Returns the diagnostic's message and help text.
     fn words(&self) -> (&'static str, String) {
         match self {
             Flaw::Idle => {
@@ -88,17 +88,20 @@ impl Flaw {
 /// A step whose output is not as expected.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mismatch {
-    /// The line of the step, from 1.
+    /// The step's 1-based line number.
     pub line: usize,
+    /// The step or query that was run.
     pub action: Line,
+    /// Whether the order of the lines matters.
     pub order: Order,
+    /// The expected output.
     pub expected: Vec<ExpectedLine>,
-    /// Without trailing blank lines.
+    /// The actual output, without trailing blank lines.
     pub got: Vec<String>,
 }
 
 impl Mismatch {
-    /// The mismatch, if the output is not as expected.
+    /// Compares `got` with the expected output of `exchange`; `None` if they match.
     pub fn find(exchange: &Exchange, got: &[String], ids: &mut Ids) -> Option<Mismatch> {
         let is_match = matches(&exchange.expected, got, exchange.order, ids);
         (!is_match).then(|| Mismatch {
@@ -110,7 +113,7 @@ impl Mismatch {
         })
     }
 
-    /// The line of the first difference: an expected line that does not come, or the step itself.
+    /// Returns the line to report: the first expected line that differs, or else the step's line.
     fn place(&self) -> usize {
         for (index, expected) in self.expected.iter().enumerate() {
             if expected.pattern == Pattern::Lines {
@@ -127,8 +130,8 @@ impl Mismatch {
 }
 
 impl Finding {
-    /// Whether only the sentences of `$ why`, `$ events` or `$ facts` differ. Any release may
-    /// reword them, so only a strict test fails.
+    /// Whether only the wording of `$ why`, `$ events` or `$ facts` output differs. Any release may
+    /// reword it, so only a strict test fails.
     pub fn is_wording(&self) -> bool {
         let Finding::Output(Mismatch { action: Line::Ask(ask), got, .. }) = self else {
             return false;
@@ -137,13 +140,13 @@ impl Finding {
             && !got.iter().any(|line| line.starts_with("(refused) "))
     }
 
-    /// The finding as a mistake of the lesson, with its place. Reads the whole source: for many
+    /// Converts the finding to a diagnostic. Splits the whole source on each call: for many
     /// findings, use [`Finding::diagnostic_in`].
     pub fn diagnostic(&self, lesson: &Lesson) -> Diagnostic {
         self.diagnostic_in(&lesson.file, &lesson.source.lines().collect::<Vec<_>>())
     }
 
-    /// The finding as a mistake in the file with these lines.
+    /// Converts the finding to a diagnostic for `file`, whose source is `lines`.
     pub fn diagnostic_in(&self, file: &str, lines: &[impl AsRef<str>]) -> Diagnostic {
         let (line, message, help) = match self {
             Finding::Output(mismatch) => (
@@ -187,7 +190,8 @@ impl Finding {
     }
 }
 
-/// The error that a step printed, if any, with advice on a port in the place of a node id.
+/// Returns help text quoting the error that `step` printed, if any. Adds a hint if a port was
+/// passed in place of a node id.
 pub(crate) fn error_of(step: &Step, printed: &[String]) -> Option<String> {
     let is_error = |line: &&String| line.starts_with("(error) ") || line.starts_with("(refused) ");
     let error = printed.iter().find(is_error)?;
@@ -202,7 +206,7 @@ pub(crate) fn error_of(step: &Step, printed: &[String]) -> Option<String> {
     Some(help)
 }
 
-/// As many lines of output as a diagnostic shows.
+/// The maximum number of output lines quoted in a diagnostic.
 const SHOWN_LINES_MAX: usize = 12;
 
 fn shown(got: &[String]) -> String {

@@ -1,7 +1,7 @@
-//! The front matter of a lesson: what it is about, and the stage on which it plays.
+//! A lesson's front matter: its metadata and its stage (the initial nodes).
 //!
-//! Settings between two lines `---`. Unknown keys are errors. What their shape does not say, such
-//! as durations, is checked after it, each with its place.
+//! The settings are written between two `---` lines. Unknown keys are errors. Values such as
+//! durations are validated after the structure is parsed, and each error has a position.
 
 use serde::{Deserialize, Serialize};
 
@@ -16,31 +16,34 @@ use crate::words::{ParseSpanError, Span, TextError};
 use crate::world::sentinels::COUNT_MAX;
 use crate::world::step::Port;
 
-/// What stands at the head of a lesson.
+/// The settings at the top of a lesson file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FrontMatter {
+    /// The lesson's title.
     pub title: String,
     /// One sentence for the list of lessons.
     pub about: String,
-    /// How long the lesson takes.
+    /// The estimated duration of the lesson, in minutes.
     pub minutes: u32,
     /// The language of the text as a BCP 47 tag, such as `zh-Hans`.
     #[serde(default)]
     pub lang: Option<String>,
-    /// The belief that the lesson attacks, as people say it.
+    /// The misconception that the lesson corrects, as people commonly phrase it.
     pub misconception: String,
-    /// The lessons that come first, by the names of their files without number and ending.
+    /// Prerequisite lessons, by file name without number and extension.
     pub needs: Vec<String>,
-    /// Words that may take each other's places, a row for each variant; the first are in the text.
+    /// Word substitutions, one row per variant. The first row holds the words used in the text.
     #[serde(default)]
     pub variants: Vec<Vec<String>>,
-    /// Whose rules the nodes follow.
+    /// The simulated Redis or Valkey version.
     #[serde(rename = "redis")]
     pub version: Version,
-    /// The rule that they break on purpose.
+    /// The protocol rule that the nodes deliberately violate, if any.
     #[serde(default)]
     pub broken_rule: Option<BrokenRule>,
+    /// The initial nodes.
     pub cluster: Stage,
+    /// Display settings: layers, followed keys and names.
     #[serde(default)]
     pub staging: Staging,
     /// The redis.conf of every node; empty if there is none.
@@ -48,42 +51,45 @@ pub struct FrontMatter {
     pub config: String,
 }
 
-/// The nodes that a lesson begins with: a cluster that is formed, settled and without keys, or
-/// empty nodes that know nobody.
+/// A lesson's initial nodes: either a formed, converged cluster without keys, or empty nodes that
+/// have not met.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Stage {
-    /// 0 on a stage of empty nodes, and so are the replicas.
+    /// The number of masters; 0 on a stage of empty nodes, as is `replicas`.
     pub masters: u16,
-    /// Per master, paired in order: with three masters, 7003 replicates 7000, 7004 7001, and so on.
+    /// Replicas per master, assigned in order: with three masters, 7003 replicates 7000, 7004
+    /// replicates 7001, and so on.
     pub replicas: u16,
-    /// Nodes that know nobody; 0 on a stage with masters.
+    /// The number of empty, unconnected nodes; 0 on a stage with masters.
     pub empty: u16,
-    /// Whether these are servers without cluster support.
+    /// Whether the servers run with cluster mode disabled.
     #[serde(default)]
     pub is_standalone: bool,
-    /// How many Sentinels watch the one master; they come after its replicas.
+    /// The number of Sentinels monitoring the single master. Their ports follow those of its
+    /// replicas.
     #[serde(default)]
     pub sentinels: u16,
-    /// With Sentinels, their `down-after-milliseconds`.
+    /// `cluster-node-timeout`, or `down-after-milliseconds` on a stage with Sentinels.
     pub node_timeout: Span,
+    /// The world's RNG seed.
     pub seed: u64,
-    /// How long a message takes from node to node, if the lesson says so.
+    /// The one-way latency between nodes, if the lesson sets it.
     pub latency: Option<Span>,
 }
 
 impl Stage {
-    /// The name of the first node; the others follow by ones.
+    /// The port of the first node; the others are numbered consecutively.
     pub const FIRST_PORT: u16 = 7000;
-    /// As many nodes as a stage may have.
+    /// The maximum number of nodes on a stage.
     pub const NODES_MAX: u32 = 1000;
 
-    /// How many nodes there are.
+    /// The total number of nodes, including Sentinels.
     pub fn node_count(&self) -> u16 {
         let formed = self.masters.saturating_mul(self.replicas.saturating_add(1));
         formed.saturating_add(self.empty).saturating_add(self.sentinels)
     }
 
-    /// The nodes by name, masters first.
+    /// The ports of all nodes, masters first.
     pub fn ports(&self) -> Vec<Port> {
         let numbers = Stage::FIRST_PORT..Stage::FIRST_PORT.saturating_add(self.node_count());
         numbers.filter_map(Port::new).collect()
@@ -91,12 +97,12 @@ impl Stage {
 }
 
 impl FrontMatter {
-    /// The keys that it may have.
+    /// The valid front matter keys.
     pub fn keys() -> impl Iterator<Item = &'static str> {
         KEYS.iter().map(|(key, _)| *key)
     }
 
-    /// Reads the front matter at the beginning of a text.
+    /// Parses the front matter at the start of `text`; `None` if it is missing or unusable.
     pub fn parse(text: &str) -> Option<FrontMatter> {
         let mut findings = Findings::new("", text);
         let (yaml, _) = find(&mut findings)?;
@@ -107,7 +113,7 @@ impl FrontMatter {
 const NODE_TIMEOUT_DEFAULT: Span = Span::from_secs(15);
 const DOWN_AFTER_DEFAULT: Span = Span::from_secs(30);
 
-/// The keys of the front matter, and how each is written.
+/// The front matter keys, each with an example.
 #[rustfmt::skip]
 const KEYS: Keys = &[
     ("format", "format: 1"),
@@ -130,7 +136,7 @@ const KEYS: Keys = &[
     ("sentinel", "sentinel: { replicas: 2, sentinels: 3, down-after: 5s }"),
 ];
 
-/// The keys of its `sentinel`.
+/// The keys of the `sentinel` mapping, each with an example.
 #[rustfmt::skip]
 const SENTINEL_KEYS: Keys = &[
     ("replicas", "replicas: 2"),
@@ -139,7 +145,7 @@ const SENTINEL_KEYS: Keys = &[
     ("seed", "seed: 7"),
 ];
 
-/// The keys of its `cluster`.
+/// The keys of the `cluster` mapping, each with an example.
 #[rustfmt::skip]
 const STAGE_KEYS: Keys = &[
     ("masters", "masters: 3"),
@@ -150,7 +156,7 @@ const STAGE_KEYS: Keys = &[
     ("latency", "latency: 2ms"),
 ];
 
-/// Where the front matter and the body lie, in lines from 0: `(yaml, body)`.
+/// Locates the front matter. Returns its line range and the first line of the body, both 0-based.
 pub(super) fn find(findings: &mut Findings) -> Option<(std::ops::Range<usize>, usize)> {
     let help = "begin the file with a line `---`, the settings, and another line `---`";
     let Some(first) = findings.lines().iter().position(|line| !line.trim().is_empty()) else {
@@ -172,7 +178,7 @@ pub(super) fn find(findings: &mut Findings) -> Option<(std::ops::Range<usize>, u
     }
 }
 
-/// Reads the lines of the front matter.
+/// Parses the front matter in the line range `yaml`.
 pub(super) fn read(yaml: std::ops::Range<usize>, findings: &mut Findings) -> Option<FrontMatter> {
     let lines = normalize::front_matter(&findings.lines()[yaml]);
     let text = as_yaml(&lines.iter().map(String::as_str).collect::<Vec<_>>());
@@ -182,13 +188,13 @@ pub(super) fn read(yaml: std::ops::Range<usize>, findings: &mut Findings) -> Opt
     })
 }
 
-/// Line 1 of the settings is line 2 of the file.
+/// Converts a line number in the settings to one in the file: line 1 is line 2 of the file.
 fn line_of(line: usize) -> usize {
     line + 1
 }
 
-/// Reads everything before it checks anything: a wrong shape is reported alone. What the rules say
-/// beyond the shape is all checked, so that all mistakes are reported.
+/// Parses and validates the settings. A structural error is returned on its own; validation errors
+/// are all collected as diagnostics.
 fn read_settings(text: &str, findings: &mut Findings) -> Result<Option<FrontMatter>, Mistake> {
     let mut settings = settings::read(text, KEYS)?;
     let format: Placed<u32> = settings.needed("format", Settings::number)?;
@@ -253,7 +259,7 @@ fn check_lang(tag: Placed<String>, findings: &mut Findings) -> String {
     tag.value
 }
 
-/// The rule of this name.
+/// Looks up a `broken-rule` by name, reporting an unknown one.
 fn check_rule(written: &Placed<String>, findings: &mut Findings) -> Option<BrokenRule> {
     let rule = BrokenRule::named(&written.value);
     if rule.is_none() {
@@ -263,7 +269,7 @@ fn check_rule(written: &Placed<String>, findings: &mut Findings) -> Option<Broke
     rule
 }
 
-/// The stage, in whichever of the three ways it is written.
+/// Parses the stage from whichever of `cluster`, `servers` and `sentinel` is present.
 fn read_nodes(settings: &mut Settings, findings: &mut Findings) -> Result<Option<Stage>, Mistake> {
     let cluster = settings.settings("cluster", STAGE_KEYS)?;
     let sentinel = settings.settings("sentinel", SENTINEL_KEYS)?;
@@ -284,7 +290,7 @@ fn read_nodes(settings: &mut Settings, findings: &mut Findings) -> Result<Option
     }
 }
 
-/// One master, its replicas, and Sentinels.
+/// Parses the `sentinel` mapping: one master, its replicas, and Sentinels.
 fn read_sentinels(
     mut settings: Settings,
     findings: &mut Findings,
@@ -313,13 +319,13 @@ fn read_sentinels(
     }))
 }
 
-/// Names with commas between them. Full-width commas count in a list without an ASCII comma.
+/// Splits a comma-separated list. Full-width commas are separators only if there is no ASCII comma.
 pub(super) fn names(text: &str) -> Vec<String> {
     let commas: &[char] = if text.contains(',') { &[','] } else { &['，', '、'] };
     text.split(commas).map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect()
 }
 
-/// Rows of names, each as long as the first.
+/// Parses `variants`: at least two rows of words, all of the same length.
 fn read_variants(written: &Placed<String>, findings: &mut Findings) -> Vec<Vec<String>> {
     let rows: Vec<Vec<String>> =
         written.value.lines().map(names).filter(|row| !row.is_empty()).collect();
@@ -339,7 +345,7 @@ fn read_variants(written: &Placed<String>, findings: &mut Findings) -> Vec<Vec<S
     Vec::new()
 }
 
-/// Servers that know of no cluster: `5 standalone`.
+/// Parses the `servers` value, such as `5 standalone`.
 fn check_servers(written: &Placed<String>, findings: &mut Findings) -> Option<Stage> {
     let count =
         written.value.strip_suffix("standalone").and_then(|count| count.trim().parse().ok());
@@ -362,7 +368,7 @@ fn check_servers(written: &Placed<String>, findings: &mut Findings) -> Option<St
     }
 }
 
-/// The nodes of a cluster, or empty ones.
+/// Parses the `cluster` mapping: a formed cluster, or empty nodes.
 fn read_stage(mut settings: Settings, findings: &mut Findings) -> Result<Option<Stage>, Mistake> {
     let masters = settings.number("masters")?.map(|masters| masters.value);
     let replicas = settings.number("replicas")?.map(|replicas| replicas.value);
@@ -391,7 +397,8 @@ fn read_stage(mut settings: Settings, findings: &mut Findings) -> Result<Option<
     Ok(None)
 }
 
-/// What is wrong with a stage for which these masters, replicas and empty nodes are written.
+/// Validates a stage; returns an error message and help text if it is invalid. `written` is the
+/// `masters`, `replicas` and `empty` given in the file.
 fn problem(
     stage: &Stage,
     written: (Option<u16>, Option<u16>, Option<u16>),
@@ -421,7 +428,8 @@ fn problem(
     Some((message.to_owned(), help))
 }
 
-/// A duration, if one is written; `None` if it is wrong.
+/// Parses an optional duration. Returns `Some(None)` if it is absent; reports an error and returns
+/// `None` if it is invalid.
 fn check_span(written: Option<Placed<String>>, findings: &mut Findings) -> Option<Option<Span>> {
     let Some(written) = written else { return Some(None) };
     let span: Result<Span, ParseSpanError> = written.value.parse();
@@ -432,7 +440,7 @@ fn check_span(written: Option<Placed<String>>, findings: &mut Findings) -> Optio
     span.ok().map(Some)
 }
 
-/// Reports a value that YAML could read, but that is not right.
+/// Reports a value that is valid YAML but not valid for its key.
 pub(super) fn wrong<T: ToString>(
     value: &Placed<T>,
     message: &str,

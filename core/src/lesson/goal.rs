@@ -1,11 +1,11 @@
-//! `goal`: a state that the learner constructs.
+//! The `goal` block: a target state that the learner has to reach.
 //!
-//! The problem: a task must be checked by what the learner has reached, not by how. The idea: a
-//! goal names conditions, the tools that may be used, and how many steps with them. A solution
-//! stands in the lesson; what it costs is *par*, so nobody writes par down, and a test plays it.
+//! A task is checked by the state reached, not by the steps taken. A goal lists conditions, the
+//! allowed tools, and a budget of steps. The lesson includes a solution, which tests replay; its
+//! cost is *par*, so par is never written explicitly.
 //!
-//! Only steps with a tool count. Time passes for free, and whoever only looks pays nothing. A
-//! redirect that a client follows counts as one more step, as it costs one more round trip.
+//! Only steps that use a tool count. Advancing time and read-only commands are free. Each redirect
+//! that a client follows counts as one more step, as it costs one more round trip.
 
 mod read;
 mod tool;
@@ -23,38 +23,47 @@ use super::predict::Counter;
 pub(super) use read::read;
 pub use tool::Tool;
 
-/// A task with a budget.
+/// A `goal` block: a task with a step budget.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Goal {
+    /// The 1-based line number of the opening fence.
     pub line: usize,
+    /// The task description.
     pub task: Markdown,
+    /// The verbs and commands that the learner may use.
     pub tools: Vec<Tool>,
+    /// The maximum number of tool steps.
     pub budget: Budget,
-    /// What must be true, all at one moment.
+    /// The conditions, which must all hold at the same time.
     pub wanted: Vec<Wanted>,
-    /// Shown one after the other.
+    /// Hints, revealed one at a time.
     pub hints: Vec<Markdown>,
+    /// The steps of the reference solution.
     pub solution: Vec<Counter>,
 }
 
-/// How many steps with tools there may be.
+/// A goal's limit on the number of steps that use a tool.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Budget {
-    /// The line of the file, from 1.
+    /// The 1-based line number in the file.
     pub line: usize,
+    /// The maximum number of steps.
     pub most: u32,
+    /// The unit in which the budget is displayed.
     pub unit: Unit,
 }
 
-/// What the steps with tools are called.
+/// The unit in which a goal's budget is displayed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Unit {
+    /// Faults, set with `faults:`.
     Faults,
+    /// Steps of any kind, set with `limit:`.
     Steps,
 }
 
 impl Unit {
-    /// `1 fault`, `2 steps`.
+    /// Formats `count` with this unit: `1 fault`, `2 steps`.
     pub fn counted(self, count: u32) -> String {
         let word = match self {
             Unit::Faults => "fault",
@@ -67,32 +76,37 @@ impl Unit {
 /// A condition of a goal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Wanted {
+    /// The 1-based line number of the `when:` line.
     pub line: usize,
-    /// As written in the lesson.
+    /// The condition as written in the lesson.
     pub text: String,
+    /// The parsed condition.
     pub what: What,
 }
 
+/// The kind of a goal condition: a world state or a command's reply.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum What {
-    /// The condition has held for so long without a break.
+    /// `condition` has held continuously for `held`.
     State { condition: Condition, held: Span },
-    /// The learner has sent a command that begins with these words, and got this answer.
+    /// The learner has sent a command that starts with `words`, through `client` if given, and its
+    /// reply matched `output`.
     Answer { client: Option<ClientName>, words: Vec<String>, output: Vec<ExpectedLine> },
 }
 
-/// What a line is to a goal.
+/// How a goal treats a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Use {
-    /// It counts.
+    /// The step uses a tool and counts against the budget.
     Tool,
-    /// Time passes, or somebody looks.
+    /// The step is free: it advances time, creates a client or only reads.
     Free,
+    /// The step is not allowed.
     Forbidden,
 }
 
 impl Goal {
-    /// What a step is to this goal.
+    /// Classifies `step` as a tool use, free or forbidden.
     pub fn use_of(&self, step: &Step) -> Use {
         match step {
             _ if self.tools.iter().any(|tool| tool.covers(step)) => Use::Tool,
@@ -101,13 +115,14 @@ impl Goal {
         }
     }
 
-    /// How much a step costs that has printed this. One that was refused has done nothing.
+    /// Returns the cost of `step`, given its output. A rejected step costs nothing.
     pub fn cost(&self, step: &Step, printed: &[String]) -> u32 {
         let is_refused = printed.iter().any(|line| line.starts_with("(refused) "));
         if is_refused || self.use_of(step) != Use::Tool {
             return 0;
         }
-        // Where the goal names the node that must answer, finding that node is not the task.
+        // If the goal names the node that must reply, finding that node is not the task, so
+        // redirects are free.
         let names_node = |it: &Wanted| matches!(it.what, What::Answer { client: Some(_), .. });
         if self.wanted.iter().any(names_node) {
             return 1;
@@ -115,7 +130,8 @@ impl Goal {
         1 + printed.iter().filter(|line| is_redirect_note(line)).count() as u32
     }
 
-    /// Why a line may not be done after steps that cost so much, and what may; nothing if it may.
+    /// Returns an error message and help text if `line` is not allowed after `spent` steps; `None`
+    /// if it is allowed.
     pub fn refusal(&self, line: &Line, spent: u32) -> Option<(String, String)> {
         let Line::Step(step) = line else { return None };
         match self.use_of(step) {
@@ -133,7 +149,7 @@ impl Goal {
         }
     }
 
-    /// `kill, cut and MSET`.
+    /// Formats the tools as an English list, such as "kill, cut and MSET".
     pub fn tools_in_words(&self) -> String {
         let names: Vec<String> = self.tools.iter().map(|tool| format!("`{tool}`")).collect();
         match names.split_last() {
@@ -143,13 +159,14 @@ impl Goal {
         }
     }
 
-    /// What the solution costs. No solution costs less.
+    /// The cost of the reference solution, which must be minimal.
     pub fn par(&self) -> u32 {
         let counts = |counter: &&Counter| self.use_of(&counter.step) == Use::Tool;
         self.solution.iter().filter(counts).count() as u32
     }
 
-    /// Three stars at par, two for one step more, one for any solution.
+    /// Returns the rating for a solution that cost `spent`: three stars at par, two for one step
+    /// more, otherwise one.
     pub fn stars(&self, spent: u32) -> usize {
         match spent.saturating_sub(self.par()) {
             0 => 3,
@@ -160,7 +177,8 @@ impl Goal {
 }
 
 impl Wanted {
-    /// Whether a step of the learner has got the answer that is wanted; never, if a state is.
+    /// Whether `step` and its output satisfy this reply condition. Always `false` for a state
+    /// condition.
     pub fn is_answered_by(&self, step: &Step, printed: &[String]) -> bool {
         let What::Answer { client, words, output } = &self.what else { return false };
         let Step::Command { client: by, args, .. } = step else { return false };

@@ -1,10 +1,10 @@
-//! `lab`: a transcript, as in a console tutorial.
+//! The `lab` block: a console transcript of steps and their expected output.
 //!
 //! A line with a prompt is a step; the lines up to the next prompt are its expected output, as
 //! `redis-cli --no-raw` prints it. `unordered` alone on the line after a step compares as a set.
 //!
-//! A session of `redis-cli` can be pasted. Its prompt does not tell whether it was started with
-//! `-c`; a redirect that it followed does.
+//! A `redis-cli` session can be pasted as is. Its prompt does not show whether `-c` was used, so
+//! that is inferred from a redirect note in the output.
 
 use serde::{Deserialize, Serialize};
 
@@ -19,20 +19,23 @@ use super::diagnostic::Findings;
 use super::expected::{ExpectedLine, Order};
 use super::names::Names;
 
-/// A transcript.
+/// A `lab` block: a transcript of steps and their expected output.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lab {
+    /// The 1-based line number of the opening fence.
     pub line: usize,
+    /// The targets on which the block can run.
     pub place: Where,
+    /// The steps, each with its expected output.
     pub exchanges: Vec<Exchange>,
-    /// Whether the fence says `lab setup`.
+    /// Whether the info string is `lab setup`.
     #[serde(default)]
     pub is_marked_setup: bool,
 }
 
 impl Lab {
-    /// Whether the block only prepares the lesson, so that the page runs it without a press: it is
-    /// marked `setup`, or it only creates clients and waits for replicas to connect.
+    /// Whether the block is setup that the web app runs automatically: it is marked `setup`, or it
+    /// only creates clients and waits for replicas to connect.
     pub fn is_setup(&self) -> bool {
         let prepares = |exchange: &Exchange| {
             matches!(
@@ -50,19 +53,22 @@ impl Lab {
     }
 }
 
-/// A step and what it must print.
+/// A step and its expected output.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Exchange {
-    /// The line of the step in the file, from 1.
+    /// The step's 1-based line number in the file.
     pub line: usize,
+    /// The step or query to run.
     pub action: Line,
+    /// Whether the order of the output lines matters.
     pub order: Order,
+    /// The expected output.
     pub expected: Vec<ExpectedLine>,
 }
 
 pub(super) fn read(fence: &Fence, findings: &mut Findings, names: &mut Names) -> Option<Block> {
     let mut exchanges: Vec<Exchange> = Vec::new();
-    // The lines after a step that could not be read are nobody's output.
+    // Output lines after a step that failed to parse are skipped.
     let mut is_lost = false;
     let mut is_pasted = false;
     for row in fence.rows() {
@@ -102,28 +108,28 @@ pub(super) fn read(fence: &Fence, findings: &mut Findings, names: &mut Names) ->
     }))
 }
 
-/// Reads a line with a prompt and checks the names in it.
+/// Parses a line with a prompt and checks the node and client names in it.
 pub(super) fn read_line(row: Row, findings: &mut Findings, names: &mut Names) -> Option<Line> {
     let line = Line::parse(row.text).map_err(|error| findings.add(row.number, error)).ok()?;
     names.check(&line, row, findings);
     Some(line)
 }
 
-/// The command is one of `redis-cli -c`.
+/// Makes a command use the `redis-cli -c` client, which follows redirects.
 fn follow_redirects(action: &mut Line) {
     if let Line::Step(Step::Command { client, .. }) = action {
         *client = ClientName::Cli;
     }
 }
 
-/// Trailing blank lines do not count.
+/// Removes trailing blank lines.
 fn trim(expected: &mut Vec<ExpectedLine>) {
     while expected.last().is_some_and(|line| line.text.trim().is_empty()) {
         expected.pop();
     }
 }
 
-/// Whether a line is no prompt, but so near to one that it must be escaped to be output.
+/// Whether `text` is not a prompt but so close to one that it must be escaped to be output.
 pub(super) fn is_nearly_prompt(text: &str) -> bool {
     if Line::has_prompt(text) {
         return false;

@@ -1,4 +1,4 @@
-//! `look`: points at something on the screen, opens it and rings it. It has no effect in tests.
+//! The `look` block: opens and highlights UI elements. It has no effect in tests.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,29 +10,35 @@ use super::blocks::Fence;
 use super::diagnostic::Findings;
 use super::names::Names;
 
-/// Things to look at, one per line.
+/// A `look` block: UI elements to highlight, one per line.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Look {
+    /// The 1-based line number of the opening fence.
     pub line: usize,
+    /// The elements to highlight.
     pub sights: Vec<Sight>,
 }
 
-/// A thing to look at.
+/// A UI element that a `look` block highlights.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Sight {
+    /// A node.
     Node(Port),
+    /// The link between two nodes.
     Link(Port, Port),
-    /// What a node believes of the others.
+    /// A node's view of the other nodes.
     Beliefs(Port),
-    /// Why a node is what it is.
+    /// The explanation of a node's current state.
     Why(Port),
+    /// The event list.
     Events,
+    /// The timeline.
     Timeline,
 }
 
 type Read = fn(&str) -> Option<Sight>;
 
-/// The sights: word, example, and what reads the rest of the line.
+/// The `look` targets: keyword, example, and the parser for the rest of the line.
 const SIGHTS: &[(&str, &str, Read)] = &[
     ("node", "node 7001", |rest| Port::parse(rest).map(Sight::Node)),
     ("link", "link 7000-7001", |rest| {
@@ -46,7 +52,7 @@ const SIGHTS: &[(&str, &str, Read)] = &[
 ];
 
 impl Sight {
-    /// The nodes that it names.
+    /// The nodes that this target refers to.
     pub fn ports(&self) -> Vec<Port> {
         match *self {
             Sight::Node(node) | Sight::Beliefs(node) | Sight::Why(node) => vec![node],

@@ -1,75 +1,89 @@
-//! Prose: Markdown as plain data that any front end can draw.
+//! Prose: Markdown parsed into a plain AST that any front end can render.
 //!
-//! Raw HTML in a lesson is text: what is drawn is made from these nodes alone, so a lesson from a
-//! stranger cannot carry a script. Comments, `<!-- ... -->`, are notes of the author and are left
-//! out. Links may lead to `http:`, `https:`, `mailto:`, and places without a scheme; others lose
-//! their target. A picture may also be in the text itself, as `data:image/png;base64,...`.
+//! Raw HTML is treated as text and only these nodes are rendered, so an untrusted lesson cannot
+//! inject a script. Comments (`<!-- ... -->`) are author notes and are dropped. Links may be
+//! `http:`, `https:`, `mailto:` or relative; any other target is removed. Images may also be
+//! inline, as `data:image/png;base64,...`.
 
 use std::iter::Peekable;
 
 use pulldown_cmark::{CodeBlockKind, CowStr, Event, Options, Tag};
 use serde::{Deserialize, Serialize};
 
-/// Markdown, as written and as read.
+/// Markdown source and its parsed blocks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Markdown {
+    /// The source text.
     pub source: String,
+    /// The parsed blocks.
     pub nodes: Vec<Node>,
 }
 
 /// A block of prose.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Node {
-    /// Level 1 to 6.
+    /// A heading of level 1 to 6.
     Heading {
         level: u8,
         inlines: Vec<Inline>,
     },
+    /// A paragraph.
     Paragraph(Vec<Inline>),
-    /// A list; one that is numbered has its first number.
+    /// A list. `start` is the first number of an ordered list.
     List {
         start: Option<u64>,
         items: Vec<Vec<Node>>,
     },
+    /// A block quote.
     Quote(Vec<Node>),
+    /// A code block. `language` is empty if none is given.
     Code {
         language: String,
         text: String,
     },
-    /// A table; its first row is the head.
+    /// A table, as rows of cells. The first row is the header.
     Table(Vec<Vec<Vec<Inline>>>),
+    /// A horizontal rule.
     Rule,
 }
 
 /// A run of text within a block.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Inline {
+    /// Plain text.
     Text(String),
+    /// A code span.
     Code(String),
+    /// Emphasized (italic) text.
     Emphasis(Vec<Inline>),
+    /// Strong (bold) text.
     Strong(Vec<Inline>),
+    /// Strikethrough text.
     Struck(Vec<Inline>),
+    /// A link. `to` is empty if the target was unsafe.
     Link { to: String, inlines: Vec<Inline> },
+    /// An image with the URL `from` and the alt text `about`.
     Image { from: String, about: String },
+    /// A hard line break.
     Break,
 }
 
 /// Deeper nesting than this is flattened to text.
 const DEPTH_MAX: usize = 24;
 
-/// The extensions that lessons use.
+/// The Markdown extensions enabled in lessons.
 pub(super) fn extensions() -> Options {
     Options::ENABLE_TABLES | Options::ENABLE_STRIKETHROUGH
 }
 
 impl Markdown {
-    /// Reads any text; there is no wrong Markdown.
+    /// Parses Markdown. Never fails: any text is valid.
     pub fn parse(source: &str) -> Markdown {
         let mut events = super::spacing::events(source).into_iter().peekable();
         Markdown { source: source.to_owned(), nodes: read_nodes(&mut events, 0) }
     }
 
-    /// The words alone, for a list or a title.
+    /// Returns the text without formatting, for lists and titles.
     pub fn plain_text(&self) -> String {
         let mut text = String::new();
         self.nodes.iter().for_each(|node| node_text(node, &mut text));
@@ -79,7 +93,7 @@ impl Markdown {
 
 type Events<'a> = Peekable<std::vec::IntoIter<Event<'a>>>;
 
-/// Reads blocks up to the end of the block that holds them.
+/// Parses blocks up to the end of the enclosing block.
 fn read_nodes(events: &mut Events, depth: usize) -> Vec<Node> {
     let mut nodes = Vec::new();
     loop {
@@ -110,7 +124,8 @@ fn read_nodes(events: &mut Events, depth: usize) -> Vec<Node> {
     }
 }
 
-/// Raw HTML, as text without its comments. A line that begins with a comment goes on as Markdown.
+/// Converts an HTML block to text, without comments. If it starts with a comment, the rest is
+/// parsed as Markdown.
 fn html_block(html: String) -> Vec<Node> {
     let rest = without_comments(&html);
     if rest.trim().is_empty() {
@@ -122,7 +137,7 @@ fn html_block(html: String) -> Vec<Node> {
     }
 }
 
-/// One that is never closed stays, so that its author sees it.
+/// Strips HTML comments. An unclosed comment is kept, so that the author notices it.
 fn without_comments(html: &str) -> String {
     let mut kept = String::new();
     let mut rest = html;
@@ -187,12 +202,12 @@ fn read_code(kind: CodeBlockKind, events: &mut Events) -> Node {
     Node::Code { language, text: skip(events) }
 }
 
-/// Where a run of text ends.
+/// Where `read_inlines` stops.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Until {
-    /// At the end of what holds it, which is consumed.
+    /// At the end of the enclosing element; the end event is consumed.
     End,
-    /// Before the next block, or before the end of what holds it (a tight list item).
+    /// Before the next block or the end of the enclosing element (for a tight list item).
     Block,
 }
 
@@ -248,11 +263,10 @@ fn span(tag: Tag, inlines: Vec<Inline>) -> Inline {
     }
 }
 
-/// The kinds of picture that a text may carry.
+/// The image MIME subtypes allowed in `data:` URLs.
 pub(super) const PICTURES: &[&str] = &["png", "jpeg", "gif", "webp", "svg+xml"];
 
-/// The address of a picture; one in the text itself must be of a kind that can do nothing but be
-/// shown.
+/// Sanitizes an image URL: a `data:` URL must have one of the allowed image types.
 fn safe_picture(address: CowStr) -> String {
     let kind = address.strip_prefix("data:image/").and_then(|rest| rest.split_once(";base64,"));
     match kind.is_some_and(|(kind, _)| PICTURES.contains(&kind)) {
@@ -261,7 +275,7 @@ fn safe_picture(address: CowStr) -> String {
     }
 }
 
-/// The target of a link, or nothing if following it could run code.
+/// Sanitizes a link target: returns an empty string if its scheme could run code.
 fn safe_target(target: CowStr) -> String {
     let scheme = target
         .split_once(':')
@@ -273,7 +287,7 @@ fn safe_target(target: CowStr) -> String {
     }
 }
 
-/// Skips to the end of what is open and answers the text in it.
+/// Skips to the end of the current element and returns its text.
 fn skip(events: &mut Events) -> String {
     let mut text = String::new();
     let mut depth = 1usize;

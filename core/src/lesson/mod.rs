@@ -1,12 +1,12 @@
 //! Lessons: Markdown files that are read, played and tested.
 //!
-//! A lesson reads well in any viewer of Markdown. Its front matter sets the stage, its fenced
-//! blocks `lab`, `predict`, `quiz`, `goal` and `look` are live, all else is prose.
-//! [`Lesson::parse`] turns the file into a [`Lesson`], or into every mistake it can find, each with
-//! its place. A [`Runner`] plays the lesson as a state machine: whoever drives it asks
-//! [`Runner::next`] what to do and tells it what was observed, so that a simulated world, a
-//! terminal and a live cluster are all the same to it. What differs from the lesson is a
-//! [`Finding`]; [`update`] rewrites the expected output.
+//! A lesson is readable in any Markdown viewer. Its front matter defines the stage; its fenced
+//! `lab`, `predict`, `quiz`, `goal` and `look` blocks are interactive; the rest is prose.
+//! [`Lesson::parse`] returns a [`Lesson`], or all diagnostics with their positions. A [`Runner`]
+//! plays the lesson as a sans-IO state machine: the driver calls [`Runner::next`] for the next
+//! action and reports the result, so the same runner works with a simulated world, a terminal or a
+//! real cluster. Each discrepancy with the lesson is a [`Finding`]; [`update`] rewrites the
+//! expected output.
 //!
 //! The format is described in `docs/lesson-format.md`.
 
@@ -57,34 +57,43 @@ pub use runner::{CounterRun, Mode, Observation, Runner, RunnerAsk, Target, Unexp
 pub use staging::Staging;
 pub use update::{ErrorCodes, update};
 
-/// A lesson, as read from its file.
+/// A parsed lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lesson {
     /// The name of the file, for diagnostics.
     pub file: String,
+    /// The source text, without a byte order mark.
     pub source: String,
+    /// The front matter.
     pub front: FrontMatter,
+    /// The blocks of the body, in order.
     pub blocks: Vec<Block>,
 }
 
-/// A piece of a lesson.
+/// A block of a lesson's body.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Block {
+    /// Markdown text.
     Prose(Prose),
+    /// A `lab` block: steps with expected output.
     Lab(Lab),
+    /// A `predict` block: a question about a step's output.
     Predict(Predict),
+    /// A `quiz` block: a multiple-choice question.
     Quiz(Quiz),
+    /// A `goal` block: a task with a step budget.
     Goal(Goal),
+    /// A `look` block: UI elements to highlight.
     Look(Look),
 }
 
 impl Block {
-    /// Whether the block is only read: prose, or a pointer.
+    /// Whether the block is non-interactive: prose or `look`.
     pub fn is_text(&self) -> bool {
         matches!(self, Block::Prose(_) | Block::Look(_))
     }
 
-    /// The line of the file at which the block begins, from 1.
+    /// The 1-based line number at which the block starts.
     pub fn line(&self) -> usize {
         match self {
             Block::Prose(prose) => prose.line,
@@ -97,18 +106,20 @@ impl Block {
     }
 }
 
-/// Text between two live blocks.
+/// Markdown text between interactive blocks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Prose {
+    /// The 1-based line number at which the text starts.
     pub line: usize,
+    /// The parsed text.
     pub text: Markdown,
 }
 
 impl Lesson {
-    /// No lesson is longer than this, in bytes.
+    /// The maximum size of a lesson, in bytes.
     pub const SIZE_MAX: usize = 1 << 20;
 
-    /// Reads a lesson; `file` is its name in diagnostics.
+    /// Parses a lesson, or returns all errors found. `file` is its name in diagnostics.
     pub fn parse(file: &str, source: &str) -> Result<Lesson, Vec<Diagnostic>> {
         if source.len() > Lesson::SIZE_MAX {
             let help = "a lesson is at most 1 MB long: split it, or make its pictures smaller";
@@ -127,7 +138,7 @@ impl Lesson {
         }
     }
 
-    /// A text on a stage, with nothing to be done in it.
+    /// Creates a lesson that has only a title, a text and a stage, with no interactive blocks.
     pub fn without_blocks(title: &str, text: &str, stage: Stage) -> Lesson {
         let front = FrontMatter {
             title: title.to_owned(),
@@ -149,7 +160,7 @@ impl Lesson {
         Lesson { file: String::new(), source, front, blocks }
     }
 
-    /// Reads a lesson from the bytes of a file.
+    /// Decodes and parses a lesson from the bytes of a file.
     pub fn parse_bytes(file: &str, bytes: &[u8]) -> Result<Lesson, Vec<Diagnostic>> {
         match Document::read(bytes) {
             Ok(document) => Lesson::parse(file, &document.text),
@@ -157,19 +168,19 @@ impl Lesson {
         }
     }
 
-    /// The same text with the rules of another server.
+    /// Returns the source with its `redis` or `valkey` line changed to `version`.
     pub fn source_for(&self, version: Version) -> String {
         let is_server = |line: &&str| {
             let key =
                 line.split([':', '：']).next().unwrap_or_default().trim_matches([' ', '"', '\'']);
             ["redis", "valkey"].contains(&key)
         };
-        // The front matter comes first, and has such a line.
+        // The first match is in the front matter, which always has such a line.
         let line = self.source.lines().find(is_server).unwrap_or_default();
         self.source.replacen(line, &version.front_matter(), 1)
     }
 
-    /// A mistake of this lesson that its run has shown, in a line numbered from 1.
+    /// Creates a diagnostic for an error on the 1-based `line` of this lesson.
     pub fn diagnostic(&self, line: usize, error: TextError) -> Diagnostic {
         let text = self.source.lines().nth(line.wrapping_sub(1)).unwrap_or("");
         diagnostic::diagnostic(&self.file, text, line, error)

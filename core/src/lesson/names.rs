@@ -1,4 +1,4 @@
-//! The nodes and clients that a lesson may name at each of its lines.
+//! Name checking: the nodes and clients that are in scope at each line of a lesson.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +9,8 @@ use super::blocks::Row;
 use super::diagnostic::Findings;
 use super::front::Stage;
 
-/// What exists so far. Without a stage (its front matter is wrong) every node is taken to exist.
+/// The nodes and clients defined so far. Without a stage (invalid front matter), every node is
+/// assumed to exist.
 #[derive(Clone)]
 pub(super) struct Names {
     nodes: Option<BTreeSet<Port>>,
@@ -24,7 +25,7 @@ impl Names {
         }
     }
 
-    /// Reports names in a line that stand for nothing, and takes in those that it makes.
+    /// Reports undefined names in `line` and records the names that it defines.
     pub fn check(&mut self, line: &Line, row: Row, findings: &mut Findings) {
         match line {
             Line::Step(Step::AddNode(port)) => self.add_node(*port, row, findings),
@@ -75,7 +76,8 @@ impl Names {
     }
 }
 
-/// A mistake in a word of a line; at its beginning if the word does not stand there alone.
+/// Creates an error at the first whole-word occurrence of `word` in `text`, or at column 1 if there
+/// is none.
 fn at_word(text: &str, word: &str, message: String, help: impl Into<String>) -> TextError {
     let is_part = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
     let place = text.match_indices(word).find(|(index, _)| {
@@ -87,7 +89,7 @@ fn at_word(text: &str, word: &str, message: String, help: impl Into<String>) -> 
     TextError::new(before + 1, word.chars().count(), message, help)
 }
 
-/// The names of the nodes, runs folded: `7000 to 7005, 7010`.
+/// Formats ports with consecutive runs collapsed: `7000 to 7005, 7010`.
 fn range_of(nodes: &BTreeSet<Port>) -> String {
     let numbers: Vec<u16> = nodes.iter().map(|port| port.number()).collect();
     let runs = numbers.chunk_by(|number, next| number + 1 == *next);

@@ -1,4 +1,4 @@
-//! Reads full-width punctuation and Unicode spaces as ASCII where they are syntax.
+//! Normalizes full-width punctuation and Unicode spaces to ASCII where they are syntax.
 //!
 //! Input methods type `：（）｜`, and word processors insert no-break spaces. Prose, Redis keys and
 //! values keep these characters. No function here adds or removes a line.
@@ -23,7 +23,7 @@ const PLAIN_SETTINGS: &[&str] = &[
 const PREDICT_KEYS: &[&str] = &["ask", "never", "counter"];
 const GOAL_KEYS: &[&str] = &["tools", "faults", "limit", "when", "hint", "solution"];
 
-/// The lines of the front matter.
+/// Normalizes the lines of the front matter.
 pub(super) fn front_matter(lines: &[&str]) -> Vec<String> {
     let mut is_plain = false;
     let normalize = |line: &&str| {
@@ -44,7 +44,7 @@ pub(super) fn front_matter(lines: &[&str]) -> Vec<String> {
     lines.iter().map(normalize).collect()
 }
 
-/// A line of Markdown with its block marker in ASCII: fence, heading, list item, quote or table.
+/// Normalizes a Markdown line's block marker to ASCII: fence, heading, list item, quote or table.
 pub(super) fn markdown_line(line: &str) -> Cow<'_, str> {
     if line.is_ascii() {
         return Cow::Borrowed(line);
@@ -52,7 +52,7 @@ pub(super) fn markdown_line(line: &str) -> Cow<'_, str> {
     let text = line.trim();
     let ascii = narrowed(line);
     let is_fence = text.starts_with("```") || text.starts_with("~~~");
-    // A blank line, a rule, or the line below the head of a table.
+    // A blank line, a rule, or a table's delimiter row.
     if is_fence && !text.trim_start_matches('`').contains('`')
         || ascii.chars().all(|sign| " |-:=".contains(sign))
     {
@@ -77,7 +77,8 @@ pub(super) fn markdown_line(line: &str) -> Cow<'_, str> {
     Cow::Owned(head.chars().chain(line.chars().skip(head.len())).collect())
 }
 
-/// The lines of a live block of this kind. Steps are normalized by their own parser.
+/// Normalizes the lines of an interactive block of the given `kind`. Steps are normalized by their
+/// own parser.
 pub(super) fn live_lines(kind: &str, lines: &[&str]) -> Vec<String> {
     let mut is_explanation = false;
     let normalize = |(index, line): (usize, &&str)| match kind {
@@ -94,7 +95,7 @@ pub(super) fn live_lines(kind: &str, lines: &[&str]) -> Vec<String> {
     lines.iter().enumerate().map(normalize).collect()
 }
 
-/// Indents with spaces. An ideographic space is two columns wide, and a lone tab four.
+/// Converts indentation to spaces. An ideographic space is two columns wide, and a lone tab four.
 fn indented(line: &str) -> String {
     let text = line.trim_start();
     match &line[..line.len() - text.len()] {
@@ -103,7 +104,7 @@ fn indented(line: &str) -> String {
     }
 }
 
-/// Rewrites the mark of an option, such as `（ｘ）`. A full-width bracket needs no space after it.
+/// Normalizes an option marker such as `（ｘ）`. A full-width bracket needs no space after it.
 fn with_mark(line: String) -> String {
     let ascii = |sign: char| match sign {
         '【' => '[',
@@ -123,7 +124,7 @@ fn with_mark(line: String) -> String {
     if super::predict::option_mark(&mark).is_some() { format!("{mark} {rest}") } else { line }
 }
 
-/// Rewrites the colon after one of these keys.
+/// Normalizes a full-width colon after one of `keys`.
 fn with_key(line: String, keys: &[&str]) -> String {
     match line.split_once([':', '：']) {
         Some((key, value)) if keys.contains(&key.trim_start()) => format!("{key}:{value}"),

@@ -1,8 +1,9 @@
-//! `predict`: a question about the very next step.
+//! The `predict` block: a question about the output of the next step.
 //!
-//! Time stands still until the learner has answered; no option is marked right: the run decides.
-//! Every wrong option says what would have made it right (`counter:`, steps from the same moment,
-//! one per line, whose `$ ` may be left out) or the rule that forbids it (`never:`).
+//! Time is paused until the learner answers. No option is marked correct: the run decides. Each
+//! wrong option has either a counter-run that would make it correct (`counter:` steps, one per
+//! line, run from the same instant; the `$ ` prompt is optional) or the rule that forbids it
+//! (`never:`).
 
 use serde::{Deserialize, Serialize};
 
@@ -17,32 +18,37 @@ use super::lab::{is_nearly_prompt, read_line};
 use super::markdown::Markdown;
 use super::names::Names;
 
-/// A question whose answer is what a step prints.
+/// A `predict` block: a question whose answer is a step's output.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Predict {
+    /// The 1-based line number of the opening fence.
     pub line: usize,
+    /// The question text.
     pub ask: Markdown,
-    /// The line of the step, from 1.
+    /// The step's 1-based line number.
     pub step_line: usize,
+    /// The step whose output is predicted.
     pub step: Step,
+    /// The possible answers.
     pub options: Vec<Choice>,
 }
 
-/// A possible answer.
+/// An option of a prediction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Choice {
+    /// The option's 1-based line number.
     pub line: usize,
-    /// What the step would print.
+    /// The predicted output.
     pub output: Vec<ExpectedLine>,
-    /// Steps after which this option would be right, in order; empty if there are none.
+    /// The counter-run: steps after which this option would be correct. May be empty.
     pub counters: Vec<Counter>,
     /// The rule that forbids this option.
     pub never: Option<Markdown>,
 }
 
 impl Predict {
-    /// Whether the step asks for a role, a link or the state of the cluster, all of which the stage
-    /// draws.
+    /// Whether the step queries a role, the replication link or the cluster state, all of which the
+    /// stage displays.
     pub fn asks_for_state(&self) -> bool {
         const COMMANDS: [&[&str]; 4] =
             [&["role"], &["info", "replication"], &["cluster", "info"], &["cluster", "nodes"]];
@@ -53,8 +59,8 @@ impl Predict {
         })
     }
 
-    /// An option as it is shown while the question is open. A wildcard would tell that only this
-    /// answer depends on the run, so there is an example in its place.
+    /// Returns an option's lines for display while the question is open. Wildcards are replaced by
+    /// sample values, as they would give away that only this option depends on the run.
     pub fn shown(&self, option: usize) -> Vec<String> {
         let others = self.options.iter().enumerate().filter(|(index, _)| *index != option);
         let others: Vec<Vec<&str>> = others.map(|(_, other)| texts(other)).collect();
@@ -71,17 +77,19 @@ impl Predict {
 /// A step of a counter-run, or of the solution of a goal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Counter {
+    /// The step's 1-based line number.
     pub line: usize,
+    /// The step to run.
     pub step: Step,
 }
 
-/// What has been read of a question so far.
+/// A partially parsed prediction.
 #[derive(Default)]
 struct Draft<'a> {
     ask: Vec<&'a str>,
     step: Option<(usize, Option<Step>)>,
     options: Vec<Choice>,
-    /// What the counter-run of the last option may name: it makes clients and nodes of its own.
+    /// The name scope of the last option's counter-run, which may define its own clients and nodes.
     names: Option<Names>,
 }
 
@@ -124,7 +132,7 @@ fn read_row<'a>(draft: &mut Draft<'a>, row: Row<'a>, findings: &mut Findings, na
     }
 }
 
-/// `( ) text` and its like: the mark and the text.
+/// Splits an option line such as `( ) text` or `[x] text` into its marker and text.
 pub(super) fn option_mark(text: &str) -> Option<(&str, &str)> {
     let (mark, rest) = text.split_at_checked(3)?;
     let is_mark = matches!(mark, "( )" | "(x)" | "(X)" | "[ ]" | "[x]" | "[X]");
@@ -192,7 +200,7 @@ fn read_detail(option: &mut Choice, row: Row, findings: &mut Findings, names: &m
     }
 }
 
-/// Reads the step behind this key.
+/// Parses the step that follows `key:`. A query is an error.
 pub(super) fn read_counter(key: &str, text: &str) -> Result<Step, TextError> {
     match Line::parse_bare(text)? {
         Line::Step(step) => Ok(step),

@@ -1,8 +1,8 @@
-//! `quiz`: a question that the author answers.
+//! The `quiz` block: a multiple-choice question whose answers the author marks.
 //!
-//! The question, its options, `( )` if one is right and `[ ]` if several are, the right ones marked
-//! `(x)` or `[x]`; what follows ` | ` is said to who chose that option; after a line `---` comes
-//! the explanation for all.
+//! The question comes first, then its options: `( )` for single choice or `[ ]` for multiple
+//! choice, with the correct ones marked `(x)` or `[x]`. Text after ` | ` is the feedback for that
+//! option. The explanation follows a `---` line.
 
 use serde::{Deserialize, Serialize};
 
@@ -16,44 +16,52 @@ use super::names::Names;
 use super::predict::option_mark;
 use super::spacing::push_line;
 
-/// A question with marked answers.
+/// A `quiz` block: a multiple-choice question with marked answers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Quiz {
+    /// The 1-based line number of the opening fence.
     pub line: usize,
+    /// The question text.
     pub question: Markdown,
+    /// Whether the quiz is single or multiple choice.
     pub marks: Marks,
+    /// The possible answers.
     pub options: Vec<QuizOption>,
+    /// The explanation shown after answering; may be empty.
     pub explanation: Markdown,
 }
 
-/// How many options one may choose.
+/// Whether a quiz is single or multiple choice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Marks {
-    /// `( )`: one is right.
+    /// `( )`: exactly one option is correct.
     One,
-    /// `[ ]`: one or more are right, and all of them must be chosen.
+    /// `[ ]`: one or more options are correct, and all of them must be chosen.
     Several,
 }
 
-/// An answer that one may choose.
+/// An option of a quiz.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QuizOption {
+    /// The option's 1-based line number.
     pub line: usize,
+    /// The option's text.
     pub text: Markdown,
+    /// Whether the option is marked correct.
     pub is_right: bool,
-    /// What is said to who chose it.
+    /// The feedback shown to a learner who chose this option.
     pub feedback: Option<Markdown>,
 }
 
 impl Quiz {
-    /// Whether exactly the right options are chosen.
+    /// Whether `chosen` holds the indices of exactly the correct options.
     pub fn is_right(&self, chosen: &[usize]) -> bool {
         let mut options = self.options.iter().enumerate();
         options.all(|(index, option)| option.is_right == chosen.contains(&index))
     }
 }
 
-/// An option as written: its place, its mark, its text.
+/// An unparsed quiz option: its line number, marker and text.
 struct Written<'a> {
     line: usize,
     mark: &'a str,
@@ -88,7 +96,7 @@ pub(super) fn read(fence: &Fence, findings: &mut Findings, _: &mut Names) -> Opt
     }))
 }
 
-/// An indented line goes on with the option above it.
+/// Appends an indented continuation line to `option`; reports any other non-blank line.
 fn go_on(option: &mut Written, number: usize, text: &str, findings: &mut Findings) {
     if text.trim().is_empty() {
         return;
@@ -115,7 +123,7 @@ fn is_marked(written: &Written) -> bool {
     matches!(written.mark, "(x)" | "(X)" | "[x]" | "[X]")
 }
 
-/// The text before and after the first ` | ` or `｜` outside code.
+/// Splits an option into text and feedback at the first ` | ` or `｜` outside a code span.
 fn split_feedback(text: &str) -> (&str, Option<&str>) {
     let mut is_in_code = false;
     for (index, sign) in text.match_indices(['`', '|', '｜']) {
@@ -131,7 +139,7 @@ fn split_feedback(text: &str) -> (&str, Option<&str>) {
     (text, None)
 }
 
-/// The rules of a quiz; which marks it uses, if it can be used at all.
+/// Validates a quiz and returns its marker style; `None` if it has fewer than two options.
 fn check(
     question: &[&str],
     written: &[Written],

@@ -1,20 +1,21 @@
-//! The runner plays a lesson: a state machine that is asked what to do, and told what was seen.
+//! The lesson runner: a sans-IO state machine that issues requests to a driver and consumes its
+//! observations.
 //!
 //! ```text
 //! loop { match runner.next() { Done => break, ask => runner.answer(do_it(ask)) } }
 //! ```
 //!
-//! [`Runner::next`] changes nothing: asked twice, it says the same. So a runner can be put aside at
-//! any ask, cloned, saved (all but the lesson is its [`Progress`]) and taken up again; a learner
-//! who leaves the lesson's run and comes back finds it where it was.
+//! [`Runner::next`] is pure: calling it twice returns the same request. A runner can therefore be
+//! suspended at any request, cloned, saved (its [`Progress`] is all its state except the lesson)
+//! and resumed, so a learner can leave the lesson's run and return to it.
 //!
-//! A prediction goes: the question (time stands still) - the moment is marked - the step is
-//! performed on the lesson's own run - the verdict. A counter-run goes back to the marked moment on
-//! a run of its own (`Fork`), does its steps and then the question's step, and leaves (`Back`), so
-//! the lesson's own run is never overwritten.
+//! A prediction shows the question (with time paused), marks the current instant, performs the step
+//! on the lesson's main run, and shows the verdict. A counter-run forks at the mark (`Fork`),
+//! performs its steps and then the question's step, and returns (`Back`), so the main run is never
+//! overwritten.
 //!
-//! A goal is reached on runs of the learner's own, so the runner only hears how it ended. A test
-//! tries the solution instead.
+//! The learner attempts a goal on separate runs, so the runner only receives the outcome. A test
+//! runs the solution instead.
 
 mod predict;
 
@@ -29,35 +30,38 @@ use super::finding::{Finding, Mismatch};
 use super::{Block, Lab, Lesson, Where};
 use predict::Question;
 
-/// For whom the lesson plays.
+/// Whether a lesson is played interactively or as a test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Mode {
-    /// For a learner: prose is shown, questions wait for an answer, counter-runs for a request.
+    /// Interactive: prose is shown, questions wait for an answer, and counter-runs are played on
+    /// request.
     Learn,
-    /// For its author: nothing waits, and every claim of the lesson is checked.
+    /// Automated: nothing waits for input, and every claim of the lesson is checked.
     Test,
 }
 
-/// On what the lesson plays.
+/// The backend on which a lesson runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Target {
+    /// The simulator.
     Simulator,
-    /// A real cluster: blocks `on=simulator` are left out.
+    /// A real cluster: `on=simulator` blocks are skipped.
     Live,
 }
 
-/// What the runner needs next.
+/// A request from the runner to its driver. Each variant names the `Observation` that it expects.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RunnerAsk {
-    /// Show the prose of this block. Answer: `Seen`.
+    /// Show the prose of `block`. Expects `Seen`.
     Show { block: usize },
-    /// Point at the sights of this block. Answer: `Seen`.
+    /// Highlight the targets of the `look` block `block`. Expects `Seen`.
     Look { block: usize },
-    /// Do this line of the file and answer `Printed`.
+    /// Perform `action`, which is on `line` of the file. Expects `Printed`.
     Perform { line: usize, action: Line },
-    /// Show the question of this block and answer `Chosen`.
+    /// Show the prediction question of `block`. Expects `Chosen`.
     Predict { block: usize },
-    /// Show what the run said. Answer: `Seen`, or `WhatIf` for the counter-run of an option.
+    /// Show the outcome of a prediction. Expects `Seen`, or `WhatIf` to play an option's
+    /// counter-run.
     Verdict {
         block: usize,
         chosen: usize,
@@ -67,75 +71,79 @@ pub enum RunnerAsk {
         /// The counter-run that was played last.
         counter: Option<CounterRun>,
     },
-    /// Show the quiz of this block and answer `ChosenAll`.
+    /// Show the quiz of `block`. Expects `ChosenAll`.
     Quiz { block: usize },
-    /// Show whether the choice was right, feedback and explanation. Answer: `Seen`.
+    /// Show a quiz's result, feedback and explanation. Expects `Seen`.
     QuizVerdict { block: usize, chosen: Vec<usize>, is_right: bool },
-    /// Show the goal of this block. Answer: `Reached`, or `Seen` if the learner gives up; of a
-    /// test, `Tried`.
+    /// Show the goal of `block`. Expects `Reached`, or `Seen` if the learner gives up; in a test,
+    /// `Tried`.
     Goal { block: usize },
-    /// Show how the goal ended: what it cost, if it was reached. Answer: `Seen`; or `Reached`, if
-    /// the learner has tried again.
+    /// Show a goal's outcome; `spent` is the cost if it was reached. Expects `Seen`, or `Reached`
+    /// after another attempt.
     GoalVerdict { block: usize, spent: Option<u32> },
-    /// Remember this moment. Answer: `Seen`, or `Impossible`.
+    /// Mark the current instant for later forks. Expects `Seen` or `Impossible`.
     Mark,
-    /// Begin another run at the marked moment, for the counter-run of an option. Answer: `Seen`, or
-    /// `Impossible`.
+    /// Fork a run at the mark, for the counter-run of `option`. Expects `Seen` or `Impossible`.
     Fork { option: usize },
-    /// Leave that run; go on with the lesson's own where it was. Answer: `Seen`.
+    /// Leave the fork and resume the lesson's main run. Expects `Seen`.
     Back,
-    /// The run and the lesson disagree. Answer: `Seen`.
+    /// Report a discrepancy between the run and the lesson. Expects `Seen`.
     Finding(Finding),
     /// The lesson is over.
     Done,
 }
 
-/// How a counter-run ended.
+/// The result of a counter-run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CounterRun {
+    /// The index of the option whose counter-run was played.
     pub option: usize,
+    /// The output of the question's step at the end of the counter-run.
     pub got: Vec<String>,
-    /// Whether the option was right there.
+    /// Whether the option matched that output.
     pub came_true: bool,
 }
 
-/// What was seen.
+/// The driver's response to a runner request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Observation {
+    /// Acknowledges the request.
     Seen,
-    /// What a step printed, line by line: as `redis-cli --no-raw` prints it, with the notes of
-    /// redirects; addresses as the lesson writes them.
+    /// A step's output lines, as `redis-cli --no-raw` prints them, with redirect notes and with
+    /// addresses as the lesson writes them.
     Printed(Vec<String>),
-    /// The index of an option.
+    /// The index of the option chosen in a prediction.
     Chosen(usize),
-    /// The indices of options.
+    /// The indices of the options chosen in a quiz.
     ChosenAll(Vec<usize>),
     /// Play the counter-run of this option.
     WhatIf(usize),
-    /// The goal is reached, by steps that cost so much.
+    /// The goal was reached at this cost.
     Reached(u32),
-    /// What is wrong with a goal and its solution.
+    /// The findings from testing a goal and its solution.
     Tried(Vec<Finding>),
-    /// This target cannot go back in time.
+    /// The target cannot mark or fork a run.
     Impossible,
 }
 
-/// An observation that answers nothing that was asked.
+/// Error: an observation does not fit the runner's pending request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("block {block} of the lesson asks for something else")]
 pub struct Unexpected {
-    /// The block at which the runner stands, from 0.
+    /// The 0-based index of the current block.
     pub block: usize,
 }
 
 /// A lesson being played.
 #[derive(Clone, Debug)]
 pub struct Runner {
+    /// The lesson being played.
     lesson: Arc<Lesson>,
+    /// The runner's state, for saving and resuming.
     progress: Progress,
 }
 
-/// How far a lesson is played: all of a runner but its lesson.
+/// The serializable state of a runner: everything except the lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Progress {
     mode: Mode,
@@ -144,16 +152,16 @@ pub struct Progress {
     position: Position,
     ids: Ids,
     findings: Vec<Finding>,
-    /// How many of the findings were told.
+    /// The number of findings already reported.
     told: usize,
 }
 
-/// Where in its block the runner stands.
+/// The runner's position within its current block.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 enum Position {
-    /// At a block that is a single ask: prose, quiz, goal, look.
+    /// At the start of a prose, quiz, goal or look block.
     Whole,
-    /// Before this exchange of a lab.
+    /// Before the exchange with this index in a `lab` block.
     Exchange(usize),
     Question(Question),
     QuizVerdict(Vec<usize>),
@@ -162,7 +170,7 @@ enum Position {
 }
 
 impl Runner {
-    /// A runner before the first block. The target must have built the lesson's stage.
+    /// Creates a runner at the first block. The target must already have built the lesson's stage.
     pub fn new(lesson: Arc<Lesson>, mode: Mode, target: Target) -> Runner {
         let progress = Progress {
             mode,
@@ -178,7 +186,8 @@ impl Runner {
         runner
     }
 
-    /// Takes a lesson up where it was left. The lesson must be the same.
+    /// Resumes a lesson from saved `progress`. Restarts at the first block if the progress does not
+    /// fit the lesson.
     pub fn resume(lesson: Arc<Lesson>, progress: Progress) -> Runner {
         let mut runner = Runner { lesson, progress };
         if !runner.fits() {
@@ -195,17 +204,17 @@ impl Runner {
         &self.progress
     }
 
-    /// The block at which the runner stands; past the last one when the lesson is over.
+    /// The index of the current block; one past the last when the lesson is over.
     pub fn block(&self) -> usize {
         self.progress.block
     }
 
-    /// All that differed from the lesson so far.
+    /// The findings collected so far.
     pub fn findings(&self) -> &[Finding] {
         &self.progress.findings
     }
 
-    /// What is needed next. Changes nothing.
+    /// Returns the pending request without changing any state.
     pub fn next(&self) -> RunnerAsk {
         if let Some(finding) = self.progress.findings.get(self.progress.told) {
             return RunnerAsk::Finding(finding.clone());
@@ -235,8 +244,8 @@ impl Runner {
         }
     }
 
-    /// Tells what was seen after [`Runner::next`]. An observation that does not answer it changes
-    /// nothing.
+    /// Responds to the request from [`Runner::next`]. An observation that does not fit it is an
+    /// error and changes nothing.
     pub fn answer(&mut self, observation: Observation) -> Result<(), Unexpected> {
         let ask = self.next();
         let is_taken = match (&ask, &observation) {
@@ -254,7 +263,7 @@ impl Runner {
         }
     }
 
-    /// Moves on by an observation, if it fits the position.
+    /// Advances by `observation`; returns `false` if it does not fit the current position.
     fn take(&mut self, observation: &Observation) -> bool {
         let lesson = Arc::clone(&self.lesson);
         let Some(content) = lesson.blocks.get(self.progress.block) else {
@@ -329,7 +338,7 @@ impl Runner {
         self.enter(self.progress.block + 1);
     }
 
-    /// Goes to the first block from this one on that has something to do.
+    /// Moves to the first block at or after `first` that is not skipped.
     fn enter(&mut self, first: usize) {
         let blocks = self.lesson.blocks.iter().enumerate().skip(first);
         for (index, block) in blocks {
@@ -343,7 +352,7 @@ impl Runner {
         self.progress.position = Position::Done;
     }
 
-    /// Where a block begins; nowhere if there is nothing to do in it.
+    /// Returns the initial position in `block`, or `None` if the block is skipped.
     fn begin(&self, block: &Block) -> Option<Position> {
         let progress = &self.progress;
         match block {
@@ -353,7 +362,7 @@ impl Runner {
                 (!is_left_out && !is_empty).then_some(Position::Exchange(0))
             }
             Block::Predict(_) => Some(Position::Question(Question::new(progress.mode))),
-            // A real cluster cannot go back to where the goal began.
+            // A real cluster cannot rewind to the start of the goal.
             Block::Goal(_) => (progress.target == Target::Simulator).then_some(Position::Whole),
             Block::Prose(_) | Block::Quiz(_) | Block::Look(_) => {
                 (progress.mode == Mode::Learn).then_some(Position::Whole)
@@ -361,7 +370,7 @@ impl Runner {
         }
     }
 
-    /// Whether the progress can belong to this lesson.
+    /// Whether the progress is valid for this lesson.
     fn fits(&self) -> bool {
         let block = self.lesson.blocks.get(self.progress.block);
         match (block, &self.progress.position) {

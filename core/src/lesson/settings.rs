@@ -1,15 +1,14 @@
-//! Settings in YAML: keys with a text or with settings of their own, each with its place.
+//! YAML settings: keys with scalar or nested values, each with its source position.
 //!
-//! Front matter needs a sliver of YAML. `granit-parser` knows the syntax and says what stands
-//! where; here its events become a tree of bounded depth and size. Refused is what no setting is
-//! (a list), and what makes a text mean more than it says: anchors, aliases, tags, directives, a
-//! second document.
+//! Front matter needs only a small subset of YAML. `granit-parser` parses the syntax and reports
+//! positions; this module turns its events into a tree of bounded depth and size. Lists are
+//! rejected, as are anchors, aliases, tags, directives and a second document.
 
 use granit_parser::{Event, Marker, Parser, ScalarStyle, ScanError, StrInput, options};
 
 use crate::words::{TextError, nearest};
 
-/// Where something begins: its line, from 1, and its column in characters, from 1.
+/// A source position: 1-based line and 1-based column in characters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Place {
     pub line: usize,
@@ -17,7 +16,7 @@ pub struct Place {
 }
 
 impl Place {
-    /// Above the first line.
+    /// The position before the first line.
     const ABOVE: Place = Place { line: 0, column: 1 };
 
     fn of(marker: &Marker) -> Place {
@@ -25,14 +24,14 @@ impl Place {
     }
 }
 
-/// A value, and where it stands.
+/// A value with its source position.
 #[derive(Clone, Debug)]
 pub struct Placed<T> {
     pub value: T,
     pub place: Place,
 }
 
-/// A mistake, and the line that has it.
+/// An error in the settings, with its line number.
 #[derive(Debug)]
 pub struct Mistake {
     pub line: usize,
@@ -46,10 +45,10 @@ impl Mistake {
     }
 }
 
-/// The keys that may be set, each with an example of how it is written.
+/// The allowed keys, each with an example.
 pub type Keys = &'static [(&'static str, &'static str)];
 
-/// Keys and their values, in the order in which they are written.
+/// A YAML mapping with validated keys, in source order.
 #[derive(Debug)]
 pub struct Settings {
     pub place: Place,
@@ -57,24 +56,24 @@ pub struct Settings {
     entries: Entries,
 }
 
-/// Reads the value of a key, if it is set.
+/// An accessor that parses the value of a key, if it is set.
 type Read<T> = fn(&mut Settings, &str) -> Result<Option<T>, Mistake>;
 
-/// Keys, and what follows their colons, if anything does.
+/// The entries of a mapping; a null value is `None`.
 type Entries = Vec<(Placed<String>, Option<Value>)>;
 
 #[derive(Debug)]
 enum Value {
     Text(Placed<String>),
-    /// Settings whose keys were not looked at yet.
+    /// A nested mapping whose keys have not been validated yet.
     Tree(Placed<Entries>),
 }
 
-/// No setting is deeper, and there are no more of them.
+/// The maximum nesting depth of mappings.
 const DEPTH_MAX: usize = 4;
 const EVENTS_MAX: usize = 1_000;
 
-/// Reads settings, all of which must have known keys.
+/// Parses YAML settings. A key that is not in `keys` is an error.
 pub fn read(text: &str, keys: Keys) -> Result<Settings, Mistake> {
     let options = options! {
         disallow_directives: true,
@@ -103,7 +102,7 @@ impl Settings {
         Ok(Settings { place: tree.place, keys, entries: tree.value })
     }
 
-    /// The text of a key, if it is set.
+    /// Takes the string value of `key`, if it is set.
     pub fn text(&mut self, key: &str) -> Result<Option<Placed<String>>, Mistake> {
         match self.take(key) {
             None => Ok(None),
@@ -112,7 +111,7 @@ impl Settings {
         }
     }
 
-    /// The whole number of a key, if it is set.
+    /// Takes the non-negative integer value of `key`, if it is set.
     pub fn number<T: TryFrom<u64>>(&mut self, key: &str) -> Result<Option<Placed<T>>, Mistake> {
         let Some(value) = self.take(key) else {
             return Ok(None);
@@ -128,7 +127,7 @@ impl Settings {
         Err(self.wrong(key, &value, needed))
     }
 
-    /// The settings of a key, if it is set.
+    /// Takes the nested mapping under `key`, if it is set, and validates it against `keys`.
     pub fn settings(&mut self, key: &str, keys: Keys) -> Result<Option<Settings>, Mistake> {
         match self.take(key) {
             None => Ok(None),
@@ -137,12 +136,12 @@ impl Settings {
         }
     }
 
-    /// What a key must have: its text or number.
+    /// Takes the value of a required key with `read`; a missing key is an error.
     pub fn needed<T>(&mut self, key: &str, read: Read<T>) -> Result<T, Mistake> {
         read(self, key)?.ok_or_else(|| self.missing(key))
     }
 
-    /// A mistake in these settings as a whole.
+    /// Creates an error that applies to the whole mapping.
     pub fn mistake(&self, message: &str, help: &str) -> Mistake {
         Mistake::new(self.place, 1, message.to_owned(), help)
     }
@@ -161,12 +160,12 @@ impl Settings {
         }
     }
 
-    /// Takes the value of a key, unless there is nothing after its colon.
+    /// Takes the value of `key`; `None` if it is absent or null.
     fn take(&mut self, key: &str) -> Option<Value> {
         self.entries.iter_mut().find(|(written, _)| written.value == key)?.1.take()
     }
 
-    /// A value that is not what its key needs.
+    /// Creates the error for a value of the wrong type; `needed` describes the expected one.
     fn wrong(&self, key: &str, value: &Value, needed: &str) -> Mistake {
         let help = format!("write: {}", self.example(key));
         let (place, length, shown) = match value {
@@ -185,7 +184,7 @@ impl Settings {
     }
 }
 
-/// Digits, without sign or leading zeros.
+/// Parses a decimal integer without sign or leading zeros.
 fn whole_number(text: &str) -> Option<u64> {
     let is_number =
         text.bytes().all(|byte| byte.is_ascii_digit()) && (text == "0" || !text.starts_with('0'));
@@ -200,16 +199,16 @@ fn key_help(found: &str, keys: Keys) -> String {
     }
 }
 
-/// Reads the events of a text into a tree.
+/// Builds a tree from YAML parser events.
 struct Reader<'a> {
     text: &'a str,
     events: Parser<'a, StrInput<'a>>,
-    /// How many events may still come.
+    /// The number of events still allowed.
     left: usize,
 }
 
 impl<'a> Reader<'a> {
-    /// The only document of the text; without one, nothing is set.
+    /// Parses the single YAML document. A text without one has no entries.
     fn document(mut self) -> Result<Entries, Mistake> {
         let mut entries = None;
         loop {
@@ -233,7 +232,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The next value, if there is one after the colon.
+    /// Parses the next value; `None` if it is null.
     fn value(&mut self, depth: usize) -> Result<Option<Value>, Mistake> {
         let (event, place) = self.next()?;
         let (message, help) = match event {
@@ -256,7 +255,7 @@ impl<'a> Reader<'a> {
         Err(self.refused(place, message, help))
     }
 
-    /// Keys and values up to the end of what holds them.
+    /// Parses entries up to the end of the current mapping.
     fn entries(&mut self, depth: usize) -> Result<Entries, Mistake> {
         let mut entries = Vec::new();
         loop {
@@ -273,7 +272,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The next event, if it means what it says.
+    /// Returns the next event. Rejects anchors, aliases and tags, and enforces the event limit.
     fn next(&mut self) -> Result<(Event<'a>, Place), Mistake> {
         let (event, span) = match self.events.next() {
             Some(Ok(event)) => event,
@@ -301,7 +300,7 @@ impl<'a> Reader<'a> {
         Ok((event, place))
     }
 
-    /// A mistake that YAML found.
+    /// Converts a YAML syntax error.
     fn no_yaml(&self, error: &ScanError) -> Mistake {
         let message = format!("this is not YAML: {}", error.info());
         let help = "values with `:`, `#` or quotes must be quoted, as in title: \"...\"";
@@ -313,7 +312,7 @@ impl<'a> Reader<'a> {
         self.refused(place, "settings are expected here", help)
     }
 
-    /// A mistake from a place to the end of its line.
+    /// Creates an error that spans from `place` to the end of its line.
     fn refused(&self, place: Place, message: &str, help: &str) -> Mistake {
         let shown = self.text.lines().nth(place.line.max(1) - 1).unwrap_or("");
         let length = shown.chars().skip(place.column - 1).count();
@@ -321,7 +320,7 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// How YAML writes that there is no value.
+/// Whether a plain scalar is YAML's null.
 fn is_nothing(text: &str) -> bool {
     matches!(text, "" | "~" | "null" | "Null" | "NULL")
 }

@@ -1,4 +1,4 @@
-//! Markdown for scripts without spaces between words.
+//! Markdown fixes for CJK text, which has no spaces between words.
 //!
 //! CommonMark turns every line break into a space, and sees no emphasis in `**注意：**这个`,
 //! because `**` between punctuation and a letter is not right-flanking.
@@ -11,7 +11,8 @@ use crate::words::is_cjk;
 /// WORD JOINER. It is neither a space nor punctuation, so a delimiter beside it is flanking.
 const JOINER: char = '\u{2060}';
 
-/// The events of a text, with emphasis beside CJK punctuation and no soft break within CJK text.
+/// Parses `source` into events, allowing emphasis next to CJK punctuation and dropping soft breaks
+/// within CJK text.
 pub(super) fn events(source: &str) -> Vec<Event<'static>> {
     let joined = with_joiners(source);
     let clean = |text: CowStr| CowStr::from(text.replace(JOINER, ""));
@@ -49,13 +50,13 @@ fn text_of<'a>(event: &'a Event) -> Option<&'a str> {
     }
 }
 
-/// Whether a line break between two characters is a space.
+/// Whether a line break between two characters should become a space.
 fn needs_space(before: Option<char>, after: Option<char>) -> bool {
     let Some((before, after)) = before.zip(after) else { return true };
     !(is_cjk_sign(before, after) || is_cjk_sign(after, before) || is_cjk(before) && is_cjk(after))
 }
 
-/// Whether a character is CJK punctuation. Curly quotes and dashes are, beside CJK text.
+/// Whether `sign` is CJK punctuation. Curly quotes and dashes count if `neighbour` is CJK.
 fn is_cjk_sign(sign: char, neighbour: char) -> bool {
     !sign.is_ascii()
         && !sign.is_alphanumeric()

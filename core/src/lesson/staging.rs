@@ -1,6 +1,6 @@
-//! What the stage shows of a lesson: its layers, the keys to follow, and the names of its actors.
+//! A lesson's display settings: its layers, followed keys and actor names.
 //!
-//! A lesson that names no layers gets those that its steps touch.
+//! If a lesson lists no layers, they are inferred from its steps.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -17,19 +17,19 @@ use crate::world::step::{Line, Step};
 /// The `layers`, `follow` and `names` of the front matter.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Staging {
-    /// `None` if they are inferred from the steps.
+    /// The layers shown initially; `None` to infer them from the steps.
     pub layers: Option<Layers>,
     /// Keys that are shown before all others.
     pub follow: Vec<String>,
-    /// Pairs of a port or a client, and what the story calls it.
+    /// Display names, as pairs of a port or client name and its label.
     pub names: Vec<(String, String)>,
 }
 
-/// The longest name of an actor, in characters: it must fit on a card.
+/// The maximum length of a display name, in characters, so that it fits on a card.
 const NAME_MAX: usize = 16;
 
 impl Staging {
-    /// What the story calls a node (by its port) or a client.
+    /// Returns the display name of a node (by port) or a client, if it has one.
     pub fn name_of(&self, actor: &str) -> Option<&str> {
         self.names.iter().find(|(known, _)| known == actor).map(|(_, name)| name.as_str())
     }
@@ -72,11 +72,11 @@ fn read_names(written: &Placed<String>, findings: &mut Findings) -> Vec<(String,
     pairs
 }
 
-/// The layers of a run without steps of its own: a saved run, or a served cluster.
+/// The default layers when there are no steps to infer them from: a saved run, or a served cluster.
 const WITHOUT_STEPS: [Layer; 4] = [Layer::Keys, Layer::Clients, Layer::Messages, Layer::Opinions];
 
 impl Lesson {
-    /// The layers that the stage shows at first.
+    /// Returns the layers that the stage shows initially.
     pub fn layers(&self) -> Layers {
         if let Some(layers) = self.front.staging.layers {
             return layers;
@@ -103,7 +103,7 @@ fn steps_of(block: &Block) -> Vec<&Step> {
     }
 }
 
-/// Words of a command or a setting, and the layer that shows their effect.
+/// Command and config keywords, with the layer that shows their effect.
 const WORDS: &[(&[&str], Layer)] = &[
     (&["meet", "forget", "failover", "publish"], Layer::Messages),
     (&["failover", "sentinel", "count-failure-reports"], Layer::Opinions),
@@ -132,7 +132,7 @@ fn touched(step: &Step) -> Vec<Layer> {
 
 fn touched_by_command(args: &[Bytes]) -> Vec<Layer> {
     let has_keys = node::spec_of(args).is_some_and(|spec| spec.keys_of(args).next().is_some());
-    // The arguments of a command with keys are the user's data, not words of Redis.
+    // The arguments of a command with keys are user data, not keywords.
     let words = args.iter().take(if has_keys { 1 } else { 3 });
     let keys = has_keys.then_some(Layer::Keys);
     words.flat_map(|word| of_word(word)).chain(keys).chain([Layer::Clients]).collect()

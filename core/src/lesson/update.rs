@@ -1,8 +1,8 @@
 //! Rewriting expected output after a run.
 //!
-//! Every line that still matches stays as it is written, wildcards too; the others are replaced by
-//! what was printed, escaped where that would read as a prompt or a wildcard. A changed error code
-//! is more than a changed text, so it is refused unless it is accepted in so many words.
+//! Lines that still match are kept as written, including wildcards. The others are replaced by the
+//! actual output, escaped where it would parse as a prompt or wildcard. A changed error code is
+//! more significant than changed text, so it must be accepted explicitly.
 
 use std::borrow::Cow;
 
@@ -14,15 +14,18 @@ use super::diagnostic::{Diagnostic, diagnostic};
 use super::expected::{ExpectedLine, Ids, Order, Pattern, escape, matches};
 use super::finding::{Finding, Mismatch};
 
-/// Whether error codes may change.
+/// Whether an update may change expected error codes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ErrorCodes {
+    /// A changed error code is an error.
     Keep,
+    /// Changed error codes are written to the lesson.
     Accept,
 }
 
-/// The source of the lesson with its expected output rewritten after a run; or the places where an
-/// error code would change. Findings about predictions are left to the author.
+/// Returns the lesson's source with its expected output rewritten from `findings`. Fails if a block
+/// is unclosed, or if an error code would change under `ErrorCodes::Keep`. Findings about
+/// predictions are ignored.
 pub fn update(
     lesson: &Lesson,
     findings: &[Finding],
@@ -36,7 +39,8 @@ pub fn update(
     };
     if let Some(line) = super::blocks::unclosed(&lesson.source).filter(|_| mismatches().count() > 0)
     {
-        // A block above it may have taken prose for output: each fence would close the one before.
+        // An earlier block may have taken prose for output, with each fence closing the previous
+        // block.
         let message = "this block is never closed, so it is not certain what is output above it";
         let help = "close each block with a line of its own, then update again";
         return Err(vec![lesson.diagnostic(line, TextError::new(1, 3, message, help))]);
@@ -55,7 +59,7 @@ pub fn update(
     Ok(rewritten(&lines, &in_order))
 }
 
-/// Replaces the expected lines below each step, with the line ends that the step's line has.
+/// Replaces the expected lines below each step, using the line ending of the step's line.
 fn rewritten(lines: &[&str], mismatches: &[&Mismatch]) -> String {
     let mut new: Vec<Cow<str>> = Vec::new();
     let mut copied = 0;
@@ -71,8 +75,8 @@ fn rewritten(lines: &[&str], mismatches: &[&Mismatch]) -> String {
     new.join("\n")
 }
 
-/// An error code that the output adds or takes away. Where nothing is written yet, there is no code
-/// that could change.
+/// Returns a diagnostic if the actual error codes differ from the expected ones. A step without
+/// expected output has no code that could change.
 fn changed_code(file: &str, lines: &[&str], mismatch: &Mismatch) -> Option<Diagnostic> {
     if mismatch.expected.is_empty() {
         return None;
@@ -96,27 +100,28 @@ fn changed_code(file: &str, lines: &[&str], mismatch: &Mismatch) -> Option<Diagn
     Some(diagnostic(file, written, line, TextError::new(1, length, message, help)))
 }
 
-/// How well the first lines of both sides can be brought together.
+/// The score of an alignment between prefixes of the expected and actual lines; higher is better.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Score {
     kept: usize,
-    /// Lines of output that must be written out count against.
+    /// The number of output lines that must be inserted; fewer is better.
     written: std::cmp::Reverse<usize>,
 }
 
 #[derive(Clone, Copy)]
 enum Move {
-    /// The expected line stays; it takes one line of output, or is `...` and takes none.
+    /// Keep the expected line. It consumes one output line, or none if it is `...`.
     Keep { takes: usize },
-    /// `...`, kept already, takes one more line of output.
+    /// A kept `...` consumes one more output line.
     Absorb,
-    /// The expected line goes.
+    /// Delete the expected line.
     Remove,
-    /// The line of output is written out.
+    /// Insert the output line.
     Write,
 }
 
-/// The new expected lines: as many old ones as still match, and the output between them.
+/// Returns the new expected lines: as many old ones as still match, with the remaining output
+/// between them.
 fn merge(expected: &[ExpectedLine], got: &[String], order: Order) -> Vec<String> {
     let moves = best_moves(expected, got, order);
     let (mut line, mut output) = (expected.len(), got.len());
@@ -140,7 +145,8 @@ fn merge(expected: &[ExpectedLine], got: &[String], order: Order) -> Vec<String>
     merged
 }
 
-/// For every pair of prefixes the last move of the best way to bring them together.
+/// Builds the dynamic-programming table: for each pair of prefixes, the last move of their best
+/// alignment.
 fn best_moves(expected: &[ExpectedLine], got: &[String], order: Order) -> Vec<Vec<Move>> {
     let nothing = Score { kept: 0, written: std::cmp::Reverse(0) };
     let mut moves = vec![vec![Move::Write; got.len() + 1]; expected.len() + 1];

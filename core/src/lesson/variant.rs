@@ -1,27 +1,27 @@
-//! One lesson for many students, a little different for each.
+//! Per-student variants of a lesson.
 //!
-//! The problem: whoever copies a neighbour's answers learns nothing. The idea: the author writes an
-//! ordinary lesson and lists, in `variants:`, words that may take the places of words in it. The
-//! first row is what the lesson has; a student gets another row, and the options of each question
-//! in another order. Both follow from the student's name, so the same name gives the same text.
+//! Variants discourage copying answers. The author writes an ordinary lesson and lists word
+//! substitutions in `variants:`. The first row holds the words used in the text; each student gets
+//! one of the rows, and the options of each question shuffled. Both are derived from the student's
+//! name, so the same name always gives the same text.
 //!
-//! A variant is an ordinary lesson, too. No line of it moves but those of options.
+//! A variant is itself an ordinary lesson. Only the lines of options change position.
 
 use std::ops::Range;
 
 use super::{Block, Lesson};
 use crate::words::Digest;
 
-/// The key of the front matter that has the rows.
+/// The front matter key that holds the variant rows.
 const KEY: &str = "variants";
 
 impl Lesson {
-    /// How many rows of words there are; 1 if nothing is said about variants.
+    /// The number of variants; 1 if the lesson defines none.
     pub fn variant_count(&self) -> usize {
         self.front.variants.len().max(1)
     }
 
-    /// The text of the lesson with the words of a row, counted from 0.
+    /// Returns the lesson's source with the words of the 0-based `row` substituted.
     pub fn variant(&self, row: usize) -> String {
         let rows = &self.front.variants;
         let (Some(old), Some(new)) = (rows.first(), rows.get(row)) else {
@@ -39,7 +39,7 @@ impl Lesson {
         self.source.split('\n').enumerate().map(line).collect::<Vec<_>>().join("\n")
     }
 
-    /// The text of the lesson as this student gets it.
+    /// Returns the lesson's source for `student`: one variant, with shuffled options.
     pub fn variant_for(&self, student: &str) -> String {
         let row = chance(student, 0, 0) % self.variant_count() as u64;
         let text = self.variant(row as usize);
@@ -56,7 +56,7 @@ impl Lesson {
     }
 }
 
-/// The lines of the rows in the front matter, from 0.
+/// Returns the 0-based line range of the `variants` setting.
 fn settings(source: &str) -> Range<usize> {
     let mut lines = source.split('\n').enumerate();
     let is_key = |line: &str| line.strip_prefix(KEY).is_some_and(|it| it.starts_with([':', '：']));
@@ -65,8 +65,8 @@ fn settings(source: &str) -> Range<usize> {
     first..lines.find(is_after).map_or(first + 1, |(number, _)| number)
 }
 
-/// A line with new words in the places of old ones, the longest first. A word is no part of a
-/// longer one: 7001 is not in 17001.
+/// Applies the substitutions `pairs` (sorted longest first) to `line`. Only whole words match: 7001
+/// does not match in 17001.
 fn replaced(line: &str, pairs: &[(&str, &str)]) -> String {
     let mut text = String::new();
     let mut rest = line;
@@ -91,8 +91,8 @@ fn replaced(line: &str, pairs: &[(&str, &str)]) -> String {
     text
 }
 
-/// Puts the options that begin in these lines, from 1, into the student's order. What is indented
-/// below an option belongs to it.
+/// Shuffles the options that start on the 1-based lines `options`, deterministically for `student`.
+/// Indented lines move with their option.
 fn shuffle(lines: &mut [&str], options: &[usize], student: &str) {
     let (Some(&first), Some(&last)) = (options.first(), options.last()) else { return };
     let indent = |line: &str| line.len() - line.trim_start().len();
@@ -108,7 +108,7 @@ fn shuffle(lines: &mut [&str], options: &[usize], student: &str) {
     lines[first - 1..end].copy_from_slice(&new);
 }
 
-/// A number that follows from a student's name and a place in the lesson.
+/// Hashes a student's name and a position in the lesson.
 fn chance(student: &str, block: usize, option: usize) -> u64 {
     let mut digest = Digest::new();
     digest.bytes(student.as_bytes());

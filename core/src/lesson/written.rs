@@ -1,24 +1,24 @@
-//! Front matter as people write it, made into the YAML that they mean.
+//! Preprocessing of hand-written front matter into the intended YAML.
 //!
-//! The problem: YAML gives `#`, `: ` and tabs a meaning that an author of a sentence does not have
-//! in mind. `title: Lesson #2` would be "Lesson". The idea: the value of a key that holds
-//! a sentence is what stands there. It is handed to YAML in quotes, unless the author wrote YAML:
-//! quotes, a value of several lines, or one that begins with a sign of YAML.
+//! YAML gives `#`, `: ` and tabs a meaning that an author of prose does not intend:
+//! `title: Lesson #2` would be "Lesson". So the values of prose keys are taken literally and quoted
+//! for YAML, unless they already are YAML: quoted, multi-line, or starting with an indicator
+//! character.
 //!
-//! The comment of such a line begins with `#` between blanks. In the lines of other keys there is
-//! no prose, so what a word processor put there is undone.
+//! On such a line, a comment starts with a `#` between spaces. Other keys hold no prose, so a word
+//! processor's substitutions in their lines are undone.
 
 use std::borrow::Cow;
 
 use crate::words::Typed;
 
-/// The keys that hold a sentence.
+/// The keys whose values are prose.
 const SENTENCES: &[&str] = &["title", "about", "misconception"];
-/// What begins a value that YAML has to read.
+/// YAML indicator characters. A value that starts with one is passed to YAML unchanged.
 const SIGNS: &[char] =
     &['"', '\'', '[', ']', '{', '}', '&', '*', '!', '|', '>', '%', '@', '`', ',', '-', '?'];
 
-/// The lines of the front matter as YAML, each in its place.
+/// Converts the front matter lines to YAML, preserving line numbers.
 pub(super) fn as_yaml(lines: &[&str]) -> String {
     let mut yaml = String::new();
     let mut is_sentence = false;
@@ -32,7 +32,7 @@ pub(super) fn as_yaml(lines: &[&str]) -> String {
             (true, true) => Cow::Borrowed(*line),
             (true, false) if goes_on => Cow::Borrowed(*line),
             (true, false) => quoted(line),
-            // The line above the settings, if it is not the first of the file.
+            // The opening `---`, if it is not the first line of the file.
             (false, _) if line.trim_end() == "---" => Cow::Borrowed(""),
             (false, _) => Cow::Owned(Typed::Verb.line(line).replace('\t', " ")),
         });
@@ -45,13 +45,13 @@ fn is_blank(line: &str) -> bool {
     line.trim().is_empty()
 }
 
-/// What follows a key and its colon.
+/// Returns the text after `key:`, if `line` sets that key.
 fn value_of<'a>(line: &'a str, key: &str) -> Option<&'a str> {
     let value = line.strip_prefix(key)?.trim_start().strip_prefix(':')?;
     (value.is_empty() || value.starts_with(char::is_whitespace)).then_some(value)
 }
 
-/// A line with a key and a sentence, the sentence in quotes.
+/// Quotes the prose value of a `key: value` line, unless it is empty or already YAML.
 fn quoted(line: &str) -> Cow<'_, str> {
     let (key, value) = line.split_once(':').unwrap_or((line, ""));
     let sentence = without_comment(value).trim();
@@ -66,7 +66,7 @@ fn quoted(line: &str) -> Cow<'_, str> {
     }
 }
 
-/// A value up to a `#` that has blanks, or nothing, on both sides.
+/// Strips a trailing comment: a `#` after whitespace and before whitespace or the end.
 fn without_comment(value: &str) -> &str {
     let is_comment = |&(at, _): &(usize, &str)| {
         let (before, after) = (&value[..at], &value[at + 1..]);

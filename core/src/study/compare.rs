@@ -1,7 +1,7 @@
-//! Two runs side by side: the same steps at the same times, and one setting that differs.
+//! A/B comparison of a run: the same steps at the same times, with one setting changed.
 //!
-//! Both runs have the same random numbers. So whatever differs between them follows from the
-//! setting. They go on for a while after the last step, because one of them may take longer.
+//! Both runs use the same seed, so every difference follows from the setting. They continue for a
+//! while after the last step, because one of them may take longer.
 
 use serde::{Deserialize, Serialize};
 
@@ -13,32 +13,37 @@ use crate::world::step::{Setting, Step};
 use crate::world::{EventKind, Level, Session};
 
 const AFTERMATH: Span = Span::from_secs(30);
-/// So many events of each side are told.
+/// The maximum number of events reported for each side.
 const TOLD_MAX: usize = 300;
 
-/// A setting that all running nodes get at one time of a run, and later ones when they start.
+/// A setting applied to all running nodes at one time of a run, and to other nodes when they start.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Change {
+    /// The name of the setting, as in redis.conf.
     pub setting: String,
+    /// The new value.
     pub value: String,
+    /// The time of the change, counted from cluster formation.
     pub at: Span,
 }
 
-/// The run as it was, and with the change.
+/// A run replayed without and with a changed setting.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Comparison {
+    /// The changed setting.
     pub change: Change,
+    /// The original run and the changed run, in that order.
     pub sides: [Side; 2],
 }
 
-/// One of the two runs, from the fork on.
+/// One of the two compared runs, from the time of the change on.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Side {
-    /// The moments of its timeline, and the answers to its commands.
+    /// Its timeline events, commands and replies, up to a limit.
     pub story: Vec<Told>,
-    /// How many more there are.
+    /// The number of further events omitted from `story`.
     pub untold: usize,
-    /// What opens the run, behind the `#` of the page's address.
+    /// The URL fragment that opens this run in the web app.
     pub fragment: String,
 }
 
@@ -99,7 +104,7 @@ impl Side {
         Side::told(&session, forked)
     }
 
-    /// A run from this position of its trace on.
+    /// Summarises a run from the trace position `from` on.
     fn told(session: &Session, from: usize) -> Result<Side, String> {
         let (world, trace) = (session.world(), session.trace());
         let (names, mut moments) = (Names::of(world), Moments::default());

@@ -1,9 +1,9 @@
-//! Jobs: the pieces in which a study is done.
+//! Jobs: the units of work into which a study is divided.
 //!
-//! The problem: the core has no threads, the command line has threads, and the page has workers
-//! that share no memory. The idea: a study hands out rounds of jobs, which are plain data. A front
-//! end does the jobs of a round side by side, and hands their outcomes back in the same order. So
-//! the result does not depend on the number of processors, and one can stop at any time.
+//! The core has no threads; the CLI has threads, and the web app has workers without shared memory.
+//! So a study issues rounds of jobs, which are plain data. The front end runs a round's jobs in
+//! parallel and returns their outcomes in the same order. The result is therefore independent of
+//! the number of processors, and a study can be stopped at any time.
 
 use serde::{Deserialize, Serialize};
 
@@ -13,66 +13,81 @@ use super::{Change, Comparison, Experiment, Found, Point, Run, Terrain, odds, se
 use crate::explore::{Cost, Quarry, Tactic};
 use crate::words::Span;
 
-/// Work that takes rounds of jobs.
+/// An analysis that is computed in rounds of independent jobs.
 pub trait Study {
-    /// The next jobs, when all earlier ones are handed back; none if the study is complete.
+    /// Returns the next round of jobs; empty if the study is complete. Call it only after all
+    /// earlier outcomes were returned.
     fn round(&mut self) -> Vec<Job>;
 
-    /// Takes in the outcome of the oldest job that is still out.
+    /// Accepts the outcome of the oldest outstanding job.
     fn take(&mut self, outcome: Outcome);
 
-    /// How far it is, for a person who waits.
+    /// Describes the progress for the user.
     fn progress(&self) -> String;
 }
 
-/// A piece of work that needs nothing but itself.
+/// A self-contained, serialisable unit of work.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Job {
+    /// Plays the runs of one seed, searching for the `wanted` properties.
     Scout {
         terrain: Terrain,
         seed: u64,
         tactic: Tactic,
         wanted: Vec<Quarry>,
     },
+    /// Minimises the run of one seed that exhibits a property, and writes it as a lesson.
     Shorten {
         terrain: Terrain,
         seed: u64,
         tactic: Tactic,
         quarry: Quarry,
     },
+    /// Measures one run of a sweep, for one value and seed.
     Measure {
         experiment: Experiment,
         value: String,
         seed: u64,
     },
-    /// Finds what goes wrong in a run, and when.
+    /// Finds the failure in a run and its time.
     Outline(Run),
-    /// Plays the rest of a run so many times, from this time after its first step.
+    /// Replays a run `tries` times with different seeds, from the time `at` after its first step.
     Weigh {
         run: Run,
         at: Span,
         tries: u64,
     },
+    /// Replays a run without and with a changed setting.
     Compare(Run, Change),
+    /// Builds the space-time diagram of a run.
     Draw(Run),
+    /// Exports a run in a format.
     Export(Run, Format),
 }
 
-/// What comes of a job, in the order of [`Job`].
+/// The result of a [`Job`], with one variant per job variant.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Outcome {
+    /// The properties found for a seed, and the number of runs played.
     Scouted { seed: u64, seen: Vec<Quarry>, runs: u64 },
+    /// The minimised run; `None` if the property did not reproduce.
     Shortened(Option<Found>),
+    /// The measurements of one run.
     Measured(Cost),
+    /// The failure's category, and its time after the first step.
     Outlined { what: String, after: Span },
+    /// The failure's estimated probability from one time on.
     Weighed(Point),
+    /// The original and the changed run.
     Compared(Comparison),
+    /// The space-time diagram.
     Drawn(std::sync::Arc<Diagram>),
+    /// The format and the contents of the exported file.
     Exported(Format, String),
 }
 
 impl Job {
-    /// Does the work. An error is a sentence for the person, and ends the study.
+    /// Runs the job. An error is a message for the user, and ends the study.
     pub fn work(&self) -> Result<Outcome, String> {
         Ok(match self {
             Job::Scout { terrain, seed, tactic, wanted } => {
@@ -103,13 +118,15 @@ impl Job {
     }
 }
 
-/// A study of one job.
+/// A study that consists of a single job.
 pub struct Once {
     job: Option<Job>,
+    /// The job's outcome; `None` until it is done.
     outcome: Option<Outcome>,
 }
 
 impl Once {
+    /// Creates a study that runs `job`.
     pub fn new(job: Job) -> Once {
         Once { job: Some(job), outcome: None }
     }

@@ -1,4 +1,4 @@
-//! Studies: work on a whole run, or on many runs. The page and the command line share all of it.
+//! Studies: analyses of a whole run or of many runs, shared by the web app and the CLI.
 //!
 //! | file | question |
 //! |---|---|
@@ -9,8 +9,8 @@
 //! | `diagram` | who told whom what, and what can have caused what? |
 //! | `export`, `deploy` | the run, and its cluster, as files for other programs |
 //!
-//! `job` says how the work is shared between processors. A study begins with a `run` that somebody
-//! has played, or with a `terrain` on which it plays its own.
+//! A study is divided into jobs that can run in parallel. It starts either from a saved run, or
+//! from a cluster specification on which it plays its own runs.
 
 mod compare;
 pub mod deploy;

@@ -1,8 +1,8 @@
-//! The odds of a run, moment by moment, and its point of no return.
+//! The probability of a run's failure over time, and its point of no return.
 //!
-//! From many moments on, the steps are done again while chance falls out differently; and once
-//! more, but somebody repairs everything at that moment (`explore::odds`). The first says how
-//! likely it was, the second whether it could still be prevented.
+//! The run is replayed from many points in time with different seeds: once with its remaining
+//! steps, and once with everything repaired at that point. The first estimates how likely the
+//! failure was, the second whether it could still be prevented.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,43 +12,50 @@ use crate::view::{self, Fate};
 use crate::words::Span;
 use crate::world::{Trace, World};
 
-/// So many moments are tried first. Then the time before the point of no return is cut finer.
+/// The number of times sampled in the first pass. The interval before the point of no return is
+/// then refined into `FINE` parts.
 const MOMENTS: u64 = 20;
 const FINE: u64 = 8;
-/// It is as good as sure.
+/// The probability from which a failure counts as certain.
 const SURE: f64 = 0.95;
 
-/// The study of a run's odds.
+/// The study that estimates the probability of a run's failure over time.
 pub struct Odds {
     run: Run,
     rounds: u8,
     asked: usize,
+    /// The results so far.
     report: OddsReport,
 }
 
-/// What is known so far. Times count from the first step.
+/// The results of an odds study so far. Times count from the first step.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct OddsReport {
+    /// The category of the failure.
     pub what: String,
+    /// The time of the failure in the original run, in milliseconds.
     pub happened_at_ms: u64,
+    /// The number of replays from each sampled time.
     pub tries: u64,
+    /// The sampled times with their probabilities, in ascending order.
     pub points: Vec<Point>,
-    /// From then on, a repair comes too late in at least 95 percent of the tries.
+    /// The time from which a repair is too late in at least 95 percent of the replays.
     pub no_return_ms: Option<u64>,
 }
 
-/// A moment, and how likely it was then.
+/// The estimated probability of the failure when replayed from one time.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Point {
+    /// The time after the first step, in milliseconds.
     pub at_ms: u64,
-    /// In which part of the tries it happens.
+    /// The fraction of replays in which the failure occurs.
     pub share: f64,
-    /// The same, if everything is repaired at this moment.
+    /// The fraction of replays in which it occurs although everything is repaired at this time.
     pub share_repaired: f64,
 }
 
 impl Odds {
-    /// With so many tries from each moment on.
+    /// Creates a study with `tries` replays from each sampled time.
     pub fn new(run: Run, tries: u64) -> Odds {
         Odds { run, rounds: 0, asked: 0, report: OddsReport { tries, ..OddsReport::default() } }
     }
@@ -57,7 +64,7 @@ impl Odds {
         &self.report
     }
 
-    /// Jobs for those of so many moments between two times that are new.
+    /// Returns jobs for `parts` evenly spaced times in a range, skipping those already sampled.
     fn weigh(&mut self, from_ms: u64, to_ms: u64, parts: u64) -> Vec<Job> {
         let mut moments: Vec<u64> =
             (0..parts).map(|part| from_ms + (to_ms - from_ms) * part / parts).collect();
@@ -111,7 +118,7 @@ impl Study for Odds {
 }
 
 impl OddsReport {
-    /// When it was too late, in a sentence.
+    /// Describes the point of no return in one sentence.
     pub fn verdict(&self) -> String {
         match self.no_return_ms {
             Some(0) => "Even at the first moment, no repair would have prevented it.".to_owned(),
@@ -123,7 +130,8 @@ impl OddsReport {
         }
     }
 
-    /// How likely it was from the beginning, in a sentence.
+    /// Describes the failure's probability from the start in one sentence; `None` before the first
+    /// result.
     pub fn likelihood(&self) -> Option<String> {
         let share = self.points.first()?.share;
         let [from, to] = self.interval(share).map(|share| share * 100.0);
@@ -134,14 +142,14 @@ impl OddsReport {
         ))
     }
 
-    /// Where the true share is, with a probability of 95 percent (Wilson 1927).
+    /// Returns the 95 percent confidence interval for a measured fraction (Wilson 1927).
     pub fn interval(&self, share: f64) -> [f64; 2] {
         let weight = 1.96 * 1.96 / self.tries as f64;
         let half = (weight * share * (1.0 - share) + weight * weight / 4.0).sqrt();
         [-half, half].map(|off| ((share + weight / 2.0 + off) / (1.0 + weight)).clamp(0.0, 1.0))
     }
 
-    /// A line for each moment, for a spreadsheet.
+    /// Formats the results as CSV, one line per sampled time.
     pub fn csv(&self) -> String {
         let line = |it: &Point| {
             format!("{},{},{},{}\n", it.at_ms, self.tries, it.share, it.share_repaired)
@@ -178,7 +186,8 @@ pub(super) fn course(run: &Run) -> Result<Course, String> {
         .ok_or_else(|| NOTHING.to_owned())
 }
 
-/// Whether a write of a scripted client is lost. The world's hazards cover only the workload.
+/// Returns whether a write of a scripted client is lost. The world's hazards cover only the
+/// workload.
 fn has_lost_write(world: &World, trace: &Trace) -> bool {
     let writes = view::own_writes(world, trace, &view::stage(world), trace.len());
     writes.iter().any(|write| matches!(write.fate, Fate::Lost { .. }))

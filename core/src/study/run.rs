@@ -1,4 +1,4 @@
-//! A run that somebody has played, as the text from which a study plays it again.
+//! A saved run, as the text from which a study replays it.
 
 use std::sync::Arc;
 
@@ -13,22 +13,23 @@ use crate::world::{Level, Session};
 pub struct Run(Arc<str>);
 
 impl Run {
-    /// From what [`Session::save`] has written.
+    /// Wraps the output of [`Session::save`].
     pub fn new(text: &str) -> Run {
         Run(text.into())
     }
 
-    /// The run with all its messages. Of a long run, the trace has only the end.
+    /// Replays the run with a full trace. For a long run, only the end of the trace is retained.
     pub(super) fn with_messages(&self) -> Result<Session, String> {
         self.play(Level::Full)
     }
 
-    /// The run without its messages.
+    /// Replays the run without recording traffic.
     pub(super) fn with_facts(&self) -> Result<Session, String> {
         self.play(Level::Facts)
     }
 
-    /// The same, for a study that needs all steps of the run, and nothing else to repeat it.
+    /// Replays the run for a study that repeats its steps. Fails if external clients took part or
+    /// events were discarded.
     pub(super) fn of_steps(&self) -> Result<Session, String> {
         let session = self.with_facts()?;
         if session.branch().script().iter().any(|entry| matches!(entry, Entry::Outside(..))) {
@@ -50,7 +51,7 @@ impl Run {
     }
 }
 
-/// What stands behind the `#` of a link that opens a lesson or a saved run; else why it is none.
+/// Returns the URL fragment that opens a lesson or a saved run, or the reason it cannot be opened.
 pub fn link_to(file: &str, source: &str) -> Result<String, String> {
     let mut lab = Lab::new();
     let mut answer = |ask| lab.handle(Request { id: 0, ask }).pop().map(|response| response.answer);

@@ -1,4 +1,4 @@
-//! A terrain: the kind of cluster in which a study plays runs of its own, one for each seed.
+//! The specification of the cluster on which a study plays its own runs, one per seed.
 
 use std::ops::RangeInclusive;
 
@@ -9,14 +9,18 @@ use crate::node::{BrokenRule, Version};
 use crate::words::Span;
 use crate::world::Setup;
 
-/// A cluster, but for its seed.
+/// The parameters of a cluster, except for its seed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Terrain {
+    /// The number of masters.
     pub masters: u16,
-    /// For each master.
+    /// The number of replicas per master.
     pub replicas: u16,
+    /// The `cluster-node-timeout`.
     pub node_timeout: Span,
+    /// The server version to simulate.
     pub version: Version,
+    /// A protocol rule to break on purpose, if any.
     pub broken_rule: Option<BrokenRule>,
 }
 
@@ -37,7 +41,7 @@ impl Terrain {
     const REPLICAS_MAX: u16 = 5;
     const TIMEOUTS: RangeInclusive<Span> = Span::from_millis(100)..=Span::from_secs(600);
 
-    /// The cluster of a seed, or which limit it is beyond.
+    /// Returns the setup for a seed, or an error naming the limit that is exceeded.
     pub(super) fn setup(&self, seed: u64) -> Result<Setup, String> {
         let Terrain { masters, replicas, node_timeout, version, broken_rule } = *self;
         if !Terrain::MASTERS.contains(&masters) || replicas > Terrain::REPLICAS_MAX {

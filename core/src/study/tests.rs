@@ -1,4 +1,4 @@
-//! Each study, on runs whose story is known.
+//! Tests of each study on runs with known outcomes.
 
 use super::diagram::{Diagram, Order, Sieve, Topic};
 use super::export::{Detail, Events, Format, TooOld};

@@ -1,8 +1,8 @@
-//! Looking back from an event for its reason.
+//! Backward searches of the trace for the reason behind an event.
 //!
-//! The trace knows what brought an event in; here are the searches for what a person calls the
-//! reason: the last fact of a kind, at the same node or at another one, that lies before the event.
-//! Which of them counts for which event is said in [`super::explain`].
+//! The trace records only an event's immediate cause. These searches find what a user would call
+//! the reason: the latest earlier fact of some kind, on the same node or another. They return trace
+//! positions; [`super::explain`] selects the search for each kind of event.
 
 use super::names::Names;
 use crate::node::{ElectionImpossible, Fact};
@@ -12,7 +12,8 @@ use crate::world::event::{Event, EventKind, Life};
 use crate::world::step::{Port, Step};
 use crate::world::trace::Trace;
 
-/// Why an event happened: the position of the event to go on with, and of those that took part.
+/// The reason for an event, as trace positions: the next event in the causal chain, and
+/// contributing events.
 #[derive(Default)]
 pub struct Reason {
     pub next: Option<usize>,
@@ -25,7 +26,7 @@ impl From<Option<usize>> for Reason {
     }
 }
 
-/// Looks back from an event.
+/// A backward search of the trace from the event at `position`, which belongs to `owner`.
 pub struct Back<'a> {
     pub trace: &'a Trace,
     pub names: &'a Names,
@@ -47,17 +48,18 @@ impl Back<'_> {
         self.last(|event| event.id.owner == owner && fact_of(event).is_some_and(&found))
     }
 
-    /// The last such fact of the same node.
+    /// Finds the owner's latest fact that satisfies `found`.
     pub fn own(&self, found: impl Fn(&Fact) -> bool) -> Option<usize> {
         self.last_fact(self.owner, found)
     }
 
-    /// The last such fact of the node with this id.
+    /// Finds the latest fact of `node` that satisfies `found`.
     fn fact_at(&self, node: NodeId, found: impl Fn(&Fact) -> bool) -> Option<usize> {
         self.last_fact(self.names.actor_of(node)?, found)
     }
 
-    /// How the same node came to hold a peer FAIL: the verdict itself, if it was told of one.
+    /// Finds where the owner marked `peer` as FAIL; if it did so on a FAIL message, the quorum
+    /// decision behind that.
     pub fn failure_of(&self, peer: NodeId) -> Option<usize> {
         let known = self.own(|fact| {
             matches!(fact, Fact::FailSet { peer: of, .. } | Fact::FailHeard { peer: of, .. }
@@ -69,19 +71,21 @@ impl Back<'_> {
         }
     }
 
-    /// The last verdict of any node that a peer has failed.
+    /// Finds the latest event in which any node marked `peer` as FAIL by quorum.
     pub fn verdict_on(&self, peer: NodeId) -> Option<usize> {
         self.last(
             |event| matches!(fact_of(event), Some(Fact::FailSet { peer: of, .. }) if *of == peer),
         )
     }
 
-    /// The request for votes, and beside it the votes.
+    /// Finds the start of the owner's election for `epoch`, with the votes received as contributing
+    /// events.
     pub fn election(&self, epoch: u64) -> Reason {
         self.election_with(epoch, |&at| self.is_vote(at))
     }
 
-    /// The request for votes, and beside it the votes and those that were refused.
+    /// Finds the start of the owner's election for `epoch`, with the votes and denials as
+    /// contributing events.
     pub fn failed_election(&self, epoch: u64) -> Reason {
         self.election_with(epoch, |&at| self.is_vote(at) || self.is_refusal(at))
     }
@@ -101,19 +105,19 @@ impl Back<'_> {
         })
     }
 
-    /// Whether somebody refused the owner a vote.
+    /// Whether the event at `at` denies the owner a vote.
     fn is_refusal(&self, at: usize) -> bool {
         let fact = self.trace.get(at).and_then(fact_of);
         matches!(fact, Some(Fact::VoteRefused { to, .. })
             if self.names.actor_of(*to) == Some(self.owner))
     }
 
-    /// The last request for votes of a node.
+    /// Finds the latest vote request of `node`.
     pub fn request_of(&self, node: NodeId) -> Option<usize> {
         self.fact_at(node, |fact| matches!(fact, Fact::ElectionStarted { .. }))
     }
 
-    /// When a node gave its vote.
+    /// Finds the vote that `voter` granted in `epoch`.
     pub fn vote_of(&self, voter: NodeId, epoch: u64) -> Option<usize> {
         self.fact_at(
             voter,
@@ -121,8 +125,8 @@ impl Back<'_> {
         )
     }
 
-    /// The own opinion that made a quorum (a replica has none that counts), and beside it the
-    /// report.
+    /// Finds the owner's PFAIL of `peer` that counted towards a quorum (a replica's does not
+    /// count), with the latest failure report as a contributing event.
     pub fn suspicions(&self, peer: NodeId) -> Reason {
         let report =
             self.own(|fact| matches!(fact, Fact::ReportAdded { peer: of, .. } if *of == peer));
@@ -130,8 +134,8 @@ impl Back<'_> {
         Reason { next: own.or(report), beside: report.into_iter().collect() }
     }
 
-    /// What lets an election start by command, if one is under way: the last thing that a replica
-    /// did about its user's wish, with nothing since that ended it.
+    /// Finds the latest step of the owner's manual failover (accepted or caught up), unless that
+    /// failover has ended since.
     pub fn command(&self) -> Option<usize> {
         let at = self.own(|fact| {
             matches!(
@@ -149,22 +153,22 @@ impl Back<'_> {
         ready.then_some(at)
     }
 
-    /// When a master began to hand over.
+    /// Finds where `master` paused writes for a manual failover.
     pub fn handover_of(&self, master: NodeId) -> Option<usize> {
         self.fact_at(master, |fact| matches!(fact, Fact::HandoverBegun { .. }))
     }
 
-    /// When the user of a replica wanted it to take over.
+    /// Finds where `replica` accepted CLUSTER FAILOVER.
     pub fn wish_of(&self, replica: NodeId) -> Option<usize> {
         self.fact_at(replica, |fact| matches!(fact, Fact::FailoverAccepted { .. }))
     }
 
-    /// The last failure of any node that this one heard of.
+    /// Finds the latest event in which the owner marked any node as FAIL.
     pub fn last_failure(&self) -> Option<usize> {
         self.own(|fact| matches!(fact, Fact::FailSet { .. } | Fact::FailHeard { .. }))
     }
 
-    /// When the same node first noted this hindrance of its election.
+    /// Finds the owner's latest `ElectionImpossible` fact with the same kind of reason as `why`.
     pub fn same_hindrance(&self, why: ElectionImpossible) -> Option<usize> {
         let kind = std::mem::discriminant(&why);
         self.own(|fact| {
@@ -173,7 +177,7 @@ impl Back<'_> {
         })
     }
 
-    /// When the node that reported a peer began to suspect it itself.
+    /// Finds where node `by` marked `peer` as PFAIL.
     pub fn pfail_at(&self, by: NodeId, peer: NodeId) -> Option<usize> {
         self.last(|event| {
             matches!(fact_of(event), Some(Fact::PfailSet { peer: of, .. }) if *of == peer)
@@ -181,7 +185,8 @@ impl Back<'_> {
         })
     }
 
-    /// What made a peer silent: what became of its process, or else a step of the person.
+    /// Finds why `peer` stopped responding: the latest stop or pause of its process, or network
+    /// fault step.
     pub fn silence_of(&self, peer: NodeId) -> Option<usize> {
         self.last(|event| match &event.kind {
             EventKind::Life(life) => is_end(*life) && self.is_of(event, peer),
@@ -190,7 +195,7 @@ impl Back<'_> {
         })
     }
 
-    /// Whether a step of the person stands between the owner and a peer.
+    /// Whether `step` injects a network fault between the owner and `peer`. Any partition counts.
     fn parts(&self, step: &Step, peer: NodeId) -> bool {
         let ends = match *step {
             Step::Partition(_) => return true,
@@ -206,7 +211,7 @@ impl Back<'_> {
         self.names.actor(actor) == port.to_string()
     }
 
-    /// What became of the process of a node, if it ended or stands still.
+    /// Finds the latest exit, kill, crash or pause of `node`.
     pub fn end_of(&self, node: ActorId) -> Option<usize> {
         self.last(|event| match &event.kind {
             EventKind::Life(life) => is_end(*life) && event.id.owner == node,
@@ -214,7 +219,8 @@ impl Back<'_> {
         })
     }
 
-    /// What brought a peer back: its process, or the network.
+    /// Finds why `peer` became reachable again: its process started or resumed, or the network was
+    /// healed.
     pub fn return_of(&self, peer: NodeId) -> Option<usize> {
         self.last(|event| match &event.kind {
             EventKind::Life(life) => {
@@ -225,7 +231,7 @@ impl Back<'_> {
         })
     }
 
-    /// What made the clock of the owner jump: a step, or a pause of its process.
+    /// Finds why the owner's clock jumped: a clock step, or a pause of its process.
     pub fn lost_time(&self) -> Option<usize> {
         self.last(|event| match &event.kind {
             EventKind::Life(Life::Paused) => event.id.owner == self.owner,
@@ -236,7 +242,7 @@ impl Back<'_> {
         })
     }
 
-    /// When a process started.
+    /// Finds the latest process start of `node`.
     pub fn start_of_process(&self, node: ActorId) -> Option<usize> {
         let is_start = |kind: &EventKind| matches!(kind, EventKind::Life(Life::Started));
         self.last(|event| event.id.owner == node && is_start(&event.kind))
@@ -250,7 +256,7 @@ impl Back<'_> {
         self.fact_at(peer, |fact| matches!(fact, Fact::BecameReplica { .. }))
     }
 
-    /// The step that set a setting of the same node.
+    /// Finds the latest step that set the owner's config parameter `name`.
     pub fn setting(&self, name: &str) -> Option<usize> {
         self.last(|event| match &event.kind {
             EventKind::Step(step) => matches!(&**step, Step::Config { node, name: set, .. }
@@ -259,7 +265,7 @@ impl Back<'_> {
         })
     }
 
-    /// The node that the same client asked last.
+    /// Returns the node to which the owner, a client, sent its latest command.
     pub fn asked(&self) -> Option<ActorId> {
         let earlier = (self.trace.start()..self.position).rev();
         let events = earlier.filter_map(|at| self.trace.get(at));

@@ -1,4 +1,4 @@
-//! Beliefs: what each node holds of each other one, how old that is, and where it is wrong.
+//! Each node's view of the other nodes: its content, its age, and whether it is outdated.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,29 +7,34 @@ use crate::words::SlotRange;
 use crate::world::World;
 use crate::world::actor::Server;
 
-/// What a node believes of all the others, for those who look through its eyes.
+/// One node's view of the cluster.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Beliefs {
+    /// The port of the observing node.
     pub by: u16,
+    /// The actual state of the observing node.
     pub truth: Truth,
-    /// Of every node that it knows, itself included, by port.
+    /// One entry for each known node, including the observer, sorted by port.
     pub of: Vec<BeliefOf>,
 }
 
-/// What one node believes of one node.
+/// One node's view of another node, or of itself.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct BeliefOf {
+    /// The port of the observed node.
     pub port: u16,
+    /// The observed node's role and health, as seen by the observer.
     pub opinion: OpinionOnStage,
+    /// The slots that the observer attributes to the node.
     pub slots: Vec<SlotRange>,
-    /// Its replication offset, as it told last.
+    /// The replication offset that the node last reported.
     pub offset: u64,
-    /// Whether role, epoch or slots are not what that node itself holds; of one that stands still
-    /// nothing is outdated, since it holds itself what was true before.
+    /// Whether the role, epoch or slots differ from the observed node's own state. Always `false`
+    /// if that node is not running, since its own state is stale.
     pub is_outdated: bool,
 }
 
-/// The beliefs of every node, in the order of ports.
+/// Returns every node's view of the cluster, sorted by port.
 pub fn beliefs(world: &World) -> Vec<Beliefs> {
     let ports = Ports::of(world);
     let mut rows: Vec<Beliefs> = world
@@ -44,7 +49,7 @@ pub fn beliefs(world: &World) -> Vec<Beliefs> {
     rows
 }
 
-/// What one node believes of every node, itself included, by port.
+/// Returns one node's view of every known node, including itself, sorted by port.
 pub(super) fn of_node(world: &World, by: u16, server: &Server, ports: &Ports) -> Vec<BeliefOf> {
     let clock_ms = server.clock(world.setup().epoch, world.now()).millis();
     let mut row: Vec<BeliefOf> = server
@@ -63,7 +68,7 @@ pub(super) fn of_node(world: &World, by: u16, server: &Server, ports: &Ports) ->
                         && !own.node.is_alone()
                         && own.node.config_epoch() != belief.config_epoch
             });
-            // A node that has not been met yet has no address of its own.
+            // A node does not know its own address until it has met another.
             let port = if belief.id == server.node.id() { by } else { belief.addr.port };
             BeliefOf { port, opinion, slots, offset: belief.offset, is_outdated }
         })

@@ -1,7 +1,7 @@
-//! The English templates. A field stands in braces; a test checks that every template is used with
-//! exactly the fields that it names.
+//! English message templates. Fields are written in braces; a test checks that every template is
+//! used with exactly its fields.
 //!
-//! The templates of facts stand beside what else there is to be said of them (`facts`).
+//! The templates for facts are defined per topic, with the rest of each fact's presentation.
 
 use super::facts;
 use super::sentence::Words;
@@ -10,7 +10,7 @@ use super::sentence::Words;
 #[doc(hidden)]
 pub use crate::compat::replaced::TEMPLATES;
 
-/// The template of a sentence, by its key.
+/// Returns the English template for a sentence key.
 pub fn template(key: &str) -> Option<&'static str> {
     tables().find_map(|table| {
         let at = table.binary_search_by_key(&key, |&(key, _)| key).ok()?;
@@ -18,7 +18,7 @@ pub fn template(key: &str) -> Option<&'static str> {
     })
 }
 
-/// All templates, in tables that are sorted by key.
+/// Returns all template tables, each sorted by key.
 pub fn tables() -> impl Iterator<Item = Words> {
     facts::words().chain([WORDS])
 }

@@ -1,4 +1,4 @@
-//! What an event says: facts, clients, the network and the person's own steps.
+//! Sentences that describe events: facts, client activity, network events and user steps.
 
 use super::facts;
 use super::names::Names;
@@ -10,7 +10,7 @@ use crate::world::client::{ClientNote, Failure, Redirect, Refusal};
 use crate::world::event::{Event, EventKind, Hold, Life, Loss, What};
 use crate::world::hazard::{Hazard, LostHow};
 
-/// The sentence of an event.
+/// Returns the sentence that describes `event`.
 pub fn sentence_of(event: &Event, names: &Names) -> Sentence {
     let node = names.actor(event.id.owner);
     let say = |key: &str| Sentence::new(key).with("node", node);
@@ -89,7 +89,7 @@ fn of_hazard(hazard: &Hazard, names: &Names) -> Sentence {
     }
 }
 
-/// What a message is called.
+/// Returns the display name of a message.
 pub fn named(what: &What) -> String {
     match what {
         What::Bus { kind, .. } => kind.name().to_ascii_uppercase(),
@@ -142,7 +142,7 @@ fn of_note(note: &ClientNote, node: &str) -> Sentence {
     }
 }
 
-/// News of pub/sub: a message and its channel, or anything else.
+/// Describes a push: a pub/sub message with its channel, or any other pushed reply.
 fn pushed(news: &Reply, say: impl Fn(&str) -> Sentence) -> Sentence {
     let (Reply::Array(parts) | Reply::Push(parts)) = news else {
         return say("client-told").with("reply", in_a_line(news));
@@ -159,7 +159,7 @@ fn pushed(news: &Reply, say: impl Fn(&str) -> Sentence) -> Sentence {
     }
 }
 
-/// A reply in one line. Of a text with several lines, such as that of CLUSTER INFO, the first.
+/// Formats a reply on one line. Multi-line text, such as CLUSTER INFO, is cut to its first line.
 fn in_a_line(reply: &Reply) -> String {
     if let Reply::Bulk(bytes) | Reply::Verbatim { text: bytes, .. } = reply
         && let Some(first) = bytes.split(|&byte| byte == b'\n').next()
@@ -171,10 +171,10 @@ fn in_a_line(reply: &Reply) -> String {
     shortened(&text.trim_end().replace('\n', " / "), QUOTED_MAX)
 }
 
-/// How much of a reply a sentence quotes.
+/// The maximum number of characters of a reply quoted in a sentence.
 const QUOTED_MAX: usize = 90;
 
-/// A text of which at most so many characters are shown.
+/// Truncates `text` to `max` characters, appending ` ...` if it was longer.
 pub fn shortened(text: &str, max: usize) -> String {
     match text.char_indices().nth(max) {
         Some((end, _)) => format!("{} ...", &text[..end]),

@@ -1,10 +1,10 @@
-//! Why? The chain of causes behind an event, effect first.
+//! Explanations: the causal chain behind an event, effect first.
 //!
-//! The problem: an event's own cause is the message or timer that brought it in, but a person asks
-//! for the reason. Silence sends no message, and a delay that is over was begun by something
-//! earlier. The idea: for each kind of fact, a rule says which earlier fact is its reason; where
-//! there is no rule, the event's own cause is. Messages themselves are left out of the chain,
-//! unless one that was never answered is the reason.
+//! An event's recorded cause is the message or timer that triggered it, which is often not the
+//! reason a user is looking for: a silent node sends no message, and an expired delay was started
+//! by something earlier. So each kind of fact has a rule that selects an earlier fact as its
+//! reason; without a rule, the recorded cause is used. Messages are left out of the chain, unless
+//! an unanswered one is the reason.
 
 mod alerts;
 
@@ -21,18 +21,20 @@ use crate::world::event::{Event, EventKind, Life};
 use crate::world::hazard::{Hazard, LostHow};
 use crate::world::trace::Trace;
 
-/// How long a chain may be.
+/// The maximum length of a causal chain.
 const LINES_MAX: usize = 7;
 
-/// One line of an explanation: events by their positions in the trace.
+/// One link of a causal chain.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Because {
+    /// The event's position in the trace.
     pub position: usize,
-    /// Other events that together with this one are the reason (a second vote, another report).
+    /// The trace positions of contributing events, such as a second vote or another failure report.
     pub also: Vec<usize>,
 }
 
-/// The chain behind the event at a position, itself first; at most seven lines.
+/// Returns the causal chain of the event at `position`, starting with that event; at most seven
+/// links.
 pub fn why(trace: &Trace, names: &Names, position: usize) -> Vec<Because> {
     let mut chain: Vec<Because> = Vec::new();
     let mut next = Some(position);
@@ -50,7 +52,7 @@ pub fn why(trace: &Trace, names: &Names, position: usize) -> Vec<Because> {
     chain
 }
 
-/// The last change of role or state of a node among the first `until` events.
+/// Returns the trace position of a node's last change of role or state before `until`.
 pub fn why_node(trace: &Trace, owner: ActorId, until: usize) -> Option<usize> {
     let last = |found: &dyn Fn(&Event) -> bool, until: usize| {
         let past = (trace.start()..until.min(trace.len())).rev();
@@ -59,13 +61,15 @@ pub fn why_node(trace: &Trace, owner: ActorId, until: usize) -> Option<usize> {
             .map(|(at, event)| (at, event.at))
     };
     let (last_change, at) = last(&is_change, until)?;
-    // A change of role often changes the state in the same moment, and is what one asks about.
+    // Prefer a role change at the same instant: it often causes the state change, and is what the
+    // user means.
     let role = last(&is_change_of_role, last_change).filter(|&(_, then)| then == at);
     Some(role.map_or(last_change, |(role, _)| role))
 }
 
-/// The last time before `until` at which one node changed its mind about another. While it takes
-/// the other for failed, this is why, whatever else it has heard of it since.
+/// Returns the trace position before `until` at which node `by` last changed its view of node `of`.
+/// While `by` considers `of` failing, this is the event that set the flag, regardless of later
+/// changes.
 pub fn why_belief(
     trace: &Trace,
     names: &Names,
@@ -87,7 +91,7 @@ pub fn why_belief(
     last(doubted).filter(|&at| !trusts(at)).or_else(|| last(thought_of))
 }
 
-/// Whose health a node has changed its mind about.
+/// Returns the peer whose PFAIL or FAIL flag `fact` changes.
 fn doubted(fact: &Fact) -> Option<NodeId> {
     match fact {
         Fact::PfailSet { peer, .. }
@@ -99,7 +103,7 @@ fn doubted(fact: &Fact) -> Option<NodeId> {
     }
 }
 
-/// Whom a node has changed its mind about.
+/// Returns the peer whose role, slots or health `fact` changes in the node's view.
 fn thought_of(fact: &Fact) -> Option<NodeId> {
     match fact {
         Fact::PeerRoleChanged { peer, .. }
@@ -125,7 +129,7 @@ fn is_change(event: &Event) -> bool {
             | Fact::FailoverTimedOut { .. }
             | Fact::HandoverRefused { .. }
             | Fact::MigrationRefused { .. } => true,
-            // Only a vote that could have been given.
+            // Ignore nodes that have no vote at all.
             Fact::VoteRefused { why, .. } => why != VoteRefused::NoSlots,
             _ => alerts::is_change(fact),
         },
@@ -133,7 +137,7 @@ fn is_change(event: &Event) -> bool {
     }
 }
 
-/// Traffic is how news travels, not why; everything else is worth a line.
+/// Whether `event` gets a line in an explanation. Network traffic does not: it only carries news.
 fn is_worth_saying(event: &Event) -> bool {
     match &event.kind {
         EventKind::Fact(fact) => !matches!(**fact, Fact::ConfigEpochLearned { .. }),
@@ -159,7 +163,8 @@ fn reason_of(trace: &Trace, names: &Names, position: usize, event: &Event) -> Re
     reason
 }
 
-/// The rule for each other kind of fact; without one, the event's own cause counts.
+/// Finds the reason for a fact outside elections and manual failover. If there is none, the caller
+/// uses the recorded cause.
 fn of_fact(back: &Back, fact: &Fact) -> Reason {
     match fact {
         Fact::Alert(alert) => alerts::reason(back, alert),
@@ -205,7 +210,8 @@ fn of_fact(back: &Back, fact: &Fact) -> Reason {
     }
 }
 
-/// Elections and votes: the request behind a vote, and what a refusal goes back to.
+/// Finds the reason for an election fact, such as the request behind a vote or the grounds for a
+/// denial.
 fn of_election(back: &Back, fact: &Fact) -> Reason {
     let scheduled = || back.own(|fact| matches!(fact, Fact::ElectionScheduled { .. }));
     match fact {
@@ -252,7 +258,7 @@ fn of_election(back: &Back, fact: &Fact) -> Reason {
     }
 }
 
-/// Who wanted a replica to take over, and what its master did about it.
+/// Finds the reason for a manual failover fact: the command, or the master's response to it.
 fn of_manual_failover(back: &Back, fact: &Fact) -> Reason {
     match fact {
         Fact::CaughtUp { master, .. } => {
@@ -275,7 +281,7 @@ fn of_manual_failover(back: &Back, fact: &Fact) -> Reason {
     }
 }
 
-/// What a voter knew that spoke against its vote.
+/// Finds the voter's earlier fact that made it deny a vote.
 fn why_refused(back: &Back, why: VoteRefused) -> Option<usize> {
     match why {
         VoteRefused::OldEpoch { mine, .. } => {
@@ -300,7 +306,7 @@ fn why_refused(back: &Back, why: VoteRefused) -> Option<usize> {
     }
 }
 
-/// Why a client got no answer, or not the one that it wanted.
+/// Finds why a client got an error, a redirect or no reply.
 fn of_note(back: &Back, note: &ClientNote) -> Option<usize> {
     match note {
         ClientNote::Answered { node, reply: Reply::Error(text), .. } => {
@@ -315,7 +321,7 @@ fn of_note(back: &Back, note: &ClientNote) -> Option<usize> {
     }
 }
 
-/// What made a node answer with an error: why it does not serve, or who took the slots.
+/// Finds why `node` replied with the error `text`: why it is not serving, or where the slot went.
 fn refusal(back: &Back, node: ActorId, text: &str) -> Option<usize> {
     let last = |found: fn(&Fact) -> bool| back.last_fact(node, found);
     let demoted = || last(|fact| matches!(fact, Fact::BecameReplica { .. }));
@@ -336,7 +342,7 @@ fn refusal(back: &Back, node: ActorId, text: &str) -> Option<usize> {
     }
 }
 
-/// What took a promise back.
+/// Finds the promotion or restart that caused a hazard.
 fn of_hazard(back: &Back, hazard: &Hazard) -> Option<usize> {
     match hazard {
         Hazard::WriteLost { owner, how, .. } => match how {
@@ -357,7 +363,7 @@ fn is_down(fact: &Fact) -> bool {
     matches!(fact, Fact::StateChanged { to: Health::Fail, .. })
 }
 
-/// What lets a node serve again.
+/// Whether `fact` can return the cluster state to ok.
 fn is_relief(fact: &Fact) -> bool {
     matches!(fact, Fact::SlotsMoved { .. } | Fact::BecameMaster { .. } | Fact::FailCleared { .. })
 }

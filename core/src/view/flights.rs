@@ -1,7 +1,8 @@
-//! Flights: the messages that were under way between two moments.
+//! Flights: the messages in transit during a time window, for animation.
 //!
-//! Most of them are heartbeats that change nothing, so a person is shown none, those that were news
-//! where they arrived, or all. What a cut swallowed is shown as well: it leaves, never to arrive.
+//! Most messages are heartbeats that change nothing, so the user chooses to see none, those that
+//! changed the receiver's state, or all. Messages lost to a partition are included: they depart but
+//! never arrive.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,37 +12,41 @@ use crate::words::{ActorId, Span, Time};
 use crate::world::event::{Event, EventKind, What};
 use crate::world::trace::Trace;
 
-/// Which messages a person is shown.
+/// Which messages are displayed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Traffic {
+    /// No messages.
     Quiet,
-    /// Those that changed something where they arrived.
+    /// Messages that changed the receiver's state.
     #[default]
     News,
+    /// All messages.
     All,
 }
 
-/// A message on its way.
+/// A message in transit.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Flight {
+    /// The sender's name.
     pub from: String,
+    /// The receiver's name.
     pub to: String,
-    /// What it is called: `PING`, `FAIL`, `AUTH-REQUEST`, `replication command`, `command`.
+    /// The message's label: `PING`, `FAIL`, `AUTH-REQUEST`, `replication command`, `command`.
     pub what: String,
-    /// Since the cluster was formed.
+    /// The departure time, since the cluster was formed.
     pub left: Span,
-    /// Nothing if it was lost.
+    /// The arrival time, since the cluster was formed; `None` if the message was lost.
     pub arrived: Option<Span>,
 }
 
-/// A picture of more than this many would show nothing.
+/// The maximum number of flights returned; more would be unreadable.
 const FLIGHTS_MAX: usize = 400;
-/// Of those between nodes and programs outside of the simulation so many are shown among the news:
-/// a person wants to see their own client's calls, but not a hundred thousand of them.
+/// The maximum number of external clients' messages shown although they changed nothing: users want
+/// to see their own commands, but not a flood.
 const OUTSIDE_MAX: usize = 16;
 
-/// The messages that arrived, or were lost, after one moment and up to another; `outside` are the
-/// programs outside of the simulation.
+/// Returns the messages that arrived or were lost in `(after, until]`, filtered by `traffic`.
+/// `outside` is the actor that represents external clients.
 pub fn flights(
     trace: &Trace,
     names: &Names,
@@ -68,7 +73,7 @@ pub fn flights(
     shown.filter_map(|event| flight(trace, names, origin, event)).take(FLIGHTS_MAX).collect()
 }
 
-/// Whether this is the arrival of a message to or from somebody.
+/// Whether `event` is the arrival of a message to or from the given actor.
 fn is_of(event: &Event, somebody: Option<ActorId>) -> bool {
     match event.kind {
         EventKind::Received { from, .. } => from == somebody || Some(event.id.owner) == somebody,
@@ -96,8 +101,8 @@ fn flight(trace: &Trace, names: &Names, origin: Time, event: &Event) -> Option<F
     })
 }
 
-/// What a message is called; of those between clients and nodes, who speaks decides. A node is a
-/// client on a connection that it has opened.
+/// Returns a message's label. Client traffic is a `command` or a `reply` by sender; a node counts
+/// as a client on a connection that it opened.
 fn kind_of(what: &What, names: &Names, from: ActorId, sent: Option<&Event>) -> String {
     let is_caller = sent.is_some_and(
         |sent| matches!(sent.kind, EventKind::Sent { conn, .. } if !conn.is_accepted()),

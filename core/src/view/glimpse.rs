@@ -1,7 +1,7 @@
-//! A value at a glance: its type, its form, how long it lives, and its first elements.
+//! Key previews: type, encoding, TTL and first elements.
 //!
-//! The idea: elements are read by the type's own commands, as a client would read them, so that a
-//! glance says nothing that a client could not see.
+//! Elements are read with the type's own commands, so a preview shows nothing that a client could
+//! not see.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -10,20 +10,21 @@ use super::events::shortened;
 use crate::data::{Context, Keyspace, Reply, Role, execute};
 use crate::words::{Span, Time, quote_arg};
 
-/// What a key holds, but the elements.
+/// A key's metadata: type, encoding and TTL.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Nature {
-    /// As TYPE says it.
+    /// The type, as reported by TYPE.
     pub type_name: String,
-    /// As OBJECT ENCODING says it.
+    /// The encoding, as reported by OBJECT ENCODING.
     pub encoding: String,
-    /// How long the key still lives; `None` is for ever.
+    /// The remaining time to live; `None` if the key does not expire.
     pub left: Option<Span>,
 }
 
-/// So much of a value is shown.
+/// The maximum length of a value's preview.
 const TEXT_MAX: usize = 40;
-/// For each type, how it is counted and how its first elements are read.
+/// For each collection type: its element noun, its length command, and the command that reads its
+/// first elements.
 const READS: [(&str, [&str; 2], &str, &[&str]); 5] = [
     ("list", ["element", "elements"], "LLEN", &["LRANGE", "key", "0", "7"]),
     ("set", ["member", "members"], "SCARD", &["SSCAN", "key", "0", "COUNT", "8"]),
@@ -42,7 +43,8 @@ pub fn nature(keyspace: &Keyspace, key: &[u8], now: Time) -> Option<Nature> {
     Some(Nature { type_name, encoding, left })
 }
 
-/// The text of a string; of a collection, how much there is and what comes first.
+/// Returns a preview of a value: a string's text, or a collection's size and first elements. `None`
+/// if the key does not exist.
 pub fn glimpse(keyspace: &Keyspace, key: &Bytes) -> Option<String> {
     let value = keyspace.get_stored(key)?;
     if let Some(text) = value.text() {
@@ -64,7 +66,7 @@ pub fn glimpse(keyspace: &Keyspace, key: &Bytes) -> Option<String> {
     Some(format!("{count} {noun}: {}", shortened(&texts.join(" "), TEXT_MAX)))
 }
 
-/// A value in a few words: a string in quotes, or the type and size of a collection.
+/// Returns a short summary of a value: a quoted string, or a collection's type and size.
 pub(super) fn summary(keyspace: &Keyspace, key: &Bytes) -> Option<String> {
     let value = keyspace.get_stored(key)?;
     if let Some(text) = value.text() {
@@ -75,7 +77,7 @@ pub(super) fn summary(keyspace: &Keyspace, key: &Bytes) -> Option<String> {
     Some(format!("{} of {count}", value.type_name()))
 }
 
-/// A string in quotes; of a long or binary one, its size.
+/// Quotes a string; returns its size instead if it is long or binary.
 pub(super) fn quoted(text: &[u8]) -> String {
     let printable = str::from_utf8(text).ok().filter(|it| !it.contains(char::is_control));
     match (text.len(), printable) {
@@ -87,20 +89,20 @@ pub(super) fn quoted(text: &[u8]) -> String {
     }
 }
 
-/// Runs a read-only command on a copy of the keyspace. No key expires for it.
+/// Runs a read-only command on a copy of the keyspace, without expiring keys.
 pub(super) fn query(keyspace: &Keyspace, call: &[&[u8]]) -> Reply {
     let call: Vec<Bytes> = call.iter().map(|arg| Bytes::copy_from_slice(arg)).collect();
     execute(&mut keyspace.clone(), &mut Context::new(Time::ZERO, Role::Applying), &call).reply
 }
 
-/// All strings and scores of a reply, in order.
+/// Returns all strings and scores in a reply, in order.
 pub(super) fn texts(reply: &Reply) -> Vec<String> {
     let mut texts = Vec::new();
     collect(reply, &mut texts);
     texts
 }
 
-/// Whether a reply is the page of a scan: a cursor and its elements.
+/// Whether `reply` is a SCAN reply: a cursor and its elements.
 fn read_is_page(reply: &Reply) -> bool {
     matches!(reply, Reply::Array(parts)
         if matches!(&parts[..], [Reply::Bulk(_), Reply::Array(_)]))
@@ -113,7 +115,7 @@ fn last(reply: &Reply) -> &Reply {
     }
 }
 
-/// All texts of a reply, in their order.
+/// Appends all strings and scores in `reply` to `texts`, in order.
 fn collect(reply: &Reply, texts: &mut Vec<String>) {
     match reply {
         Reply::Array(items) | Reply::Set(items) | Reply::Push(items) => {

@@ -1,29 +1,29 @@
-//! From a key to its slot, step by step, for those who want to see it with their own eyes.
+//! A step-by-step computation of a key's hash slot, for display.
 //!
-//! The rule is that of [`crate::words::slot_of_key`]; here it is done bit by bit, as one would on
-//! paper: the register is shifted to the left, and where a one falls out, the polynomial 0x1021 is
-//! taken from it.
+//! Gives the same result as [`crate::words::slot_of_key`], but computes CRC16 bit by bit: the
+//! register is shifted left, and XORed with the polynomial 0x1021 whenever a one is shifted out.
 
 use crate::words::{Slot, hash_tag, slot_of_key};
 
 /// The polynomial of CRC16 (XMODEM).
 pub const POLYNOMIAL: u16 = 0x1021;
 
-/// How a key came to its slot.
+/// The intermediate values in computing a key's slot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hashing {
-    /// What is hashed: the hash tag, or the whole key.
+    /// The hashed bytes: the hash tag, or the whole key.
     pub hashed: Vec<u8>,
-    /// Whether that is only a part of the key.
+    /// Whether `hashed` is a hash tag rather than the whole key.
     pub is_tag: bool,
-    /// For each byte that is hashed: the byte, and the register after it.
+    /// Each hashed byte, with the CRC register after it.
     pub bytes: Vec<(u8, u16)>,
-    /// The register after the last byte.
+    /// The final CRC16.
     pub crc: u16,
+    /// The key's hash slot.
     pub slot: Slot,
 }
 
-/// One byte in eight steps: the register after the byte is laid over it, and after each shift.
+/// Returns the CRC register after XORing in `byte`, and after each of the eight shifts.
 pub fn shifts(register: u16, byte: u8) -> [u16; 9] {
     let mut steps = [register ^ (u16::from(byte) << 8); 9];
     for at in 1..steps.len() {
@@ -34,7 +34,7 @@ pub fn shifts(register: u16, byte: u8) -> [u16; 9] {
     steps
 }
 
-/// Hashes a key.
+/// Computes the slot of `key`, recording the intermediate values.
 pub fn hashing(key: &[u8]) -> Hashing {
     let hashed = hash_tag(key);
     let mut register = 0;

@@ -1,7 +1,8 @@
-//! Whether a write that one master acknowledged ever reached the replica that replaced it.
+//! Determines whether a write that a master acknowledged reached the replica that replaced it.
 //!
-//! The keyspace cannot tell once the key was written again. The trace can: the write reached the
-//! successor only if that received replication data which the old master sent after the write.
+//! Once the key is overwritten, the keyspace cannot show this, but the trace can: the write reached
+//! the successor only if the successor received replication data that the old master sent after the
+//! write.
 
 use std::ops::Range;
 
@@ -10,8 +11,8 @@ use crate::words::{ActorId, Time};
 use crate::world::event::{Event, EventKind, ReplicationPart, What};
 use crate::world::trace::Trace;
 
-/// Whether `successor` was promoted before the end of `range` without a write that `master`
-/// acknowledged at the start of `range`. `false` if the trace cannot tell.
+/// Whether `successor` was promoted before the end of `range` without the write that `master`
+/// acknowledged at the start of `range`. `false` if the trace is inconclusive.
 pub(super) fn missed(
     trace: &Trace,
     range: Range<usize>,
@@ -29,7 +30,7 @@ pub(super) fn missed(
                 && is_data
                 && sent_at(trace, event) >= written_at
         }
-        // The key may have come to the successor with its slot.
+        // The key may have been migrated to the successor.
         EventKind::Fact(fact) => matches!(**fact, Fact::KeysMigrated { .. }),
         _ => false,
     };
@@ -46,14 +47,14 @@ pub(super) fn missed(
         && (trace.start()..range.end).rev().filter_map(|at| trace.get(at)).any(is_promotion)
 }
 
-/// When the server sent the reply that a client notes in `ack`.
+/// Returns the time at which the server sent the reply recorded in the client event `ack`.
 fn executed_at(trace: &Trace, ack: &Event) -> Time {
     ack.cause
         .and_then(|cause| trace.find(cause))
         .map_or(ack.at, |received| sent_at(trace, received))
 }
 
-/// When a message was first sent, before any retransmission.
+/// Returns the time at which a message was first sent, before any retransmission.
 fn sent_at(trace: &Trace, received: &Event) -> Time {
     let causes = std::iter::successors(Some(received), |event| trace.find(event.cause?));
     let mut causes = causes.skip(1);

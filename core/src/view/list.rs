@@ -1,4 +1,4 @@
-//! The list of events: what happened, a sentence each, as far as a filter lets it through.
+//! The event list: filtered events, each described by a sentence.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,26 +9,30 @@ use crate::words::Time;
 use crate::world::event::{Event, EventKind};
 use crate::world::trace::Trace;
 
-/// What a person wants to read about.
+/// A category by which the event list is filtered.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum EventKinds {
+    /// All categories.
     #[default]
     All,
-    /// What was done to the cluster.
+    /// User steps and process lifecycle events.
     Steps,
-    /// Suspicions, reports, verdicts, and whether nodes serve.
+    /// Failure detection (PFAIL, failure reports, FAIL) and cluster state changes.
     Failures,
     /// Elections and votes, granted and refused.
     Votes,
-    /// Who owns what, and epochs.
+    /// Slot ownership, slot migration and epochs.
     Slots,
+    /// Replication and role changes.
     Replication,
-    /// Who reaches whom.
+    /// Membership and links between nodes.
     Links,
+    /// Client activity and hazards.
     Clients,
 }
 
 impl EventKinds {
+    /// Every category.
     pub const ALL: [EventKinds; 8] = [
         EventKinds::All,
         EventKinds::Steps,
@@ -74,20 +78,22 @@ impl EventKinds {
     }
 }
 
-/// Events near the moment that is shown.
+/// A window of the filtered event list around the current position.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct EventList {
-    /// Oldest first.
+    /// The events in the window, oldest first.
     pub rows: Vec<Told>,
-    /// How many more the filter lets through before the first and after the last row.
+    /// The number of matching events before the first row.
     pub before: usize,
+    /// The number of matching events after the last row.
     pub after: usize,
 }
 
-/// So many rows are told on each side of the moment.
+/// The maximum number of rows on each side of the current position.
 const ROWS_MAX: usize = 150;
 
-/// What the filter lets through, as much as lies near `position`.
+/// Returns the events around `position` that match a filter: a category, an optional actor name,
+/// and a case-insensitive search text.
 pub fn event_list(
     trace: &Trace,
     names: &Names,

@@ -1,17 +1,15 @@
-//! The log of a node: the lines that a real server would have written.
+//! A node's log: the lines that a real server would have written.
 //!
-//! The problem: whoever runs clusters reads logs, and has to learn what their lines mean. The idea:
-//! a node notes facts, and beside the sentence of each fact (`facts`) stands its line, with the
-//! level and the exact text of Redis 7.0.15. A fact that the real server does not tell of, or only
-//! at the level debug, has no line.
+//! Operators have to learn to read Redis logs. Each fact that a node records maps to log lines with
+//! the level and exact text of Redis 7.0.15. A fact that real Redis does not log, or logs only at
+//! debug level, has no line.
 //!
-//! The rule (Redis 7.0, `server.c: serverLogRaw`): `PID:ROLE DAY MONTH YEAR TIME LEVEL TEXT`. The
-//! role is C before the server is set up, then M or S, and always X for a Sentinel; the level is
-//! `-` (verbose), `*` (notice) or `#` (warning).
+//! The format (Redis 7.0, `server.c: serverLogRaw`): `PID:ROLE DAY MONTH YEAR TIME LEVEL TEXT`. The
+//! role is C before the server is initialized, then M or S, and always X for a Sentinel; the level
+//! is `-` (verbose), `*` (notice) or `#` (warning).
 //!
-//! How we differ: the process id is made up, and another one after each start; the
-//! time is the world's, whatever the node's own clock says; ports of the other side of a
-//! connection are made up.
+//! Differences from Redis: the PID is synthetic and changes with each start; timestamps use the
+//! world's clock, not the node's; the remote ports of connections are synthetic.
 
 mod disk;
 mod lines;
@@ -32,14 +30,14 @@ use crate::world::World;
 use crate::world::event::{Event, EventKind, Life};
 use crate::world::trace::Trace;
 
-/// The lines that a node has written since its first start, as far as the trace goes back.
+/// Returns a node's log lines, across restarts, as far back as the trace goes.
 pub fn log_of(world: &World, trace: &Trace, owner: ActorId, port: u16) -> Vec<String> {
     let (peers, lines) = (BTreeMap::default(), Vec::new());
     let own = || trace.from(trace.start()).filter(|event| event.id.owner == owner);
     let server = world.server(owner);
     let role_now = if server.is_some_and(|server| !server.node.is_master()) { 'S' } else { 'M' };
     let role = own().find_map(role_before).unwrap_or(role_now);
-    // How often the process had been started before the trace begins.
+    // Count the process starts that precede the retained trace.
     let later = own().filter(|event| matches!(event.kind, EventKind::Life(Life::Started)));
     let now = server.map_or(0, |server| server.incarnation);
     let starts = (now + 1).saturating_sub(later.count() as u32);
@@ -49,15 +47,15 @@ pub fn log_of(world: &World, trace: &Trace, owner: ActorId, port: u16) -> Vec<St
     writer.lines
 }
 
-/// What a fact is in the log of the node that listens on `port`: the level's mark and the text of
-/// each line.
+/// Returns the log lines for `fact` on the node that listens on `port`, each as a level mark and
+/// text.
 pub fn log_lines_of(fact: &Fact, port: u16) -> Vec<String> {
     let lines = lines_of(fact, port).into_iter();
     lines.map(|(level, text)| format!("{} {text}", level.mark())).collect()
 }
 
-/// The role that a node must have had before this event, if the event says so: the trace may begin
-/// in the middle of a life.
+/// Returns the role that the node must have had before `event`, if the event implies it. Needed
+/// because the trace may begin after the process started.
 fn role_before(event: &Event) -> Option<char> {
     let EventKind::Fact(fact) = &event.kind else { return None };
     match **fact {
@@ -81,7 +79,7 @@ struct Writer<'a> {
     starts: u32,
     role: char,
     is_sentinel: bool,
-    /// To whom its bus connections go.
+    /// The peer of each outgoing bus connection.
     peers: BTreeMap<ConnId, ActorId>,
     lines: Vec<String>,
 }
@@ -118,7 +116,7 @@ impl Writer<'_> {
         }
     }
 
-    /// What a process says before it knows who it is.
+    /// Writes the startup lines that precede loading the node's identity.
     fn start(&mut self, at: Time) {
         self.starts += 1;
         self.peers.clear();
@@ -132,7 +130,7 @@ impl Writer<'_> {
         self.write(at, NOTICE.says("monotonic clock: POSIX clock_gettime"));
     }
 
-    /// A peer's bus port where nobody listens.
+    /// Returns the log line for a refused connection to a peer's bus port.
     fn refused(&self, to: ActorId) -> Option<Vec<Line>> {
         let (_, port, server) = self.world.servers().find(|(actor, ..)| *actor == to)?;
         let (id, at) = (server.node.id(), Addr::loopback(port.number()));
@@ -141,7 +139,7 @@ impl Writer<'_> {
         Some(VERBOSE.says(text))
     }
 
-    /// A process counts as replica from the moment at which it follows somebody.
+    /// Updates the role letter. A process counts as a replica from the moment it is given a master.
     fn change_role(&mut self, fact: &Fact) {
         match fact {
             Fact::Logged(Notice::OffersHistory | Notice::Connects { .. }) => self.role = 'S',
@@ -164,7 +162,7 @@ impl Writer<'_> {
     }
 }
 
-/// A made-up address for the other side of a connection.
+/// Returns a synthetic remote address for a connection.
 fn from(conn: ConnId) -> String {
     const FIRST: u32 = 32_768;
     format!("127.0.0.1:{}", FIRST + conn.0 % 28_000)
@@ -173,7 +171,7 @@ fn from(conn: ConnId) -> String {
 const MONTHS: [&str; 12] =
     ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
-/// `Thu Nov 26 20:50:18 2026` of a unix time in milliseconds.
+/// Formats a Unix time in milliseconds as `Thu Nov 26 20:50:18 2026`.
 pub(super) fn calendar_text(millis: u64) -> String {
     const DAYS: [&str; 7] = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"];
     let (days, seconds) = (millis / 86_400_000, millis / 1_000 % 86_400);
@@ -183,7 +181,7 @@ pub(super) fn calendar_text(millis: u64) -> String {
     format!("{weekday} {month} {day:2} {time} {year}")
 }
 
-/// `26 Nov 2026 20:50:18.188` of a unix time in milliseconds.
+/// Formats a Unix time in milliseconds as `26 Nov 2026 20:50:18.188`.
 fn date_text(millis: u64) -> String {
     let (days, of_day) = (millis / 86_400_000, millis % 86_400_000);
     let (year, month, day) = civil(days);
@@ -197,7 +195,7 @@ fn date_text(millis: u64) -> String {
     )
 }
 
-/// Year, month and day of a day since the unix epoch, by counting in years that begin in March.
+/// Converts days since the Unix epoch to `(year, month, day)`, using years that begin in March.
 fn civil(days: u64) -> (u64, u64, u64) {
     const DAYS_TO_EPOCH: u64 = 719_468;
     const DAYS_OF_ERA: u64 = 146_097;

@@ -1,6 +1,7 @@
-//! Views: what a front end draws, as plain data in the learner's words.
+//! View models: the plain data that a front end renders, in the learner's terms.
 //!
-//! A front end reads views and sends steps; it holds no rule. Every view says *whose* view it is.
+//! A front end reads views and sends steps; it contains no Redis logic. Every view states whose
+//! perspective it shows.
 
 mod back;
 mod beliefs;
@@ -50,7 +51,7 @@ pub use writes::{Copies, Follower, KEYS_MAX, Stream, Writes, writes};
 use crate::world::World;
 
 impl Names {
-    /// The names of all who are, or were, in a world.
+    /// Collects the names of all current and former actors of `world`.
     pub fn of(world: &World) -> Names {
         let mut names = Names::default();
         for actor in world.actors() {

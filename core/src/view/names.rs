@@ -1,12 +1,12 @@
-//! Names: how people call what the simulator numbers.
+//! Display names for actor ids and node ids.
 //!
-//! A node is called by its port, whatever id it has had; a client by the name that it was given.
+//! A node is named by its port, whichever ids it has had; a client by its given name.
 
 use std::collections::BTreeMap;
 
 use crate::words::{ActorId, Addr, NodeId};
 
-/// The names of all nodes and clients that ever were.
+/// The display names of all current and former nodes and clients.
 #[derive(Clone, Debug, Default)]
 pub struct Names {
     actors: BTreeMap<ActorId, String>,
@@ -14,34 +14,37 @@ pub struct Names {
 }
 
 impl Names {
+    /// Registers the display name of `actor`.
     pub fn add_actor(&mut self, actor: ActorId, name: impl Into<String>) {
         self.actors.insert(actor, name.into());
     }
 
+    /// Registers `id` as a node id of `actor`.
     pub fn add_id(&mut self, id: NodeId, actor: ActorId) {
         self.ids.insert(id, actor);
     }
 
-    /// Whose id this is, or was.
+    /// Returns the actor that has, or had, the node id `id`.
     pub fn actor_of(&self, id: NodeId) -> Option<ActorId> {
         self.ids.get(&id).copied()
     }
 
-    /// Who is called this.
+    /// Looks up an actor by display name.
     pub fn actor_named(&self, name: &str) -> Option<ActorId> {
         self.actors.iter().find(|(_, known)| *known == name).map(|(&actor, _)| actor)
     }
 
-    /// Whether this is a node, and no client.
+    /// Whether `actor` is a node rather than a client.
     pub fn is_node(&self, actor: ActorId) -> bool {
         self.ids.values().any(|&known| known == actor)
     }
 
+    /// Returns the display name of `actor`, or "the world" if it has none.
     pub fn actor(&self, actor: ActorId) -> &str {
         self.actors.get(&actor).map_or("the world", String::as_str)
     }
 
-    /// A node's port; of a node that nobody here has met, the first digits of its id.
+    /// Returns the display name (port) of node `id`, or the first 8 digits of an unknown id.
     pub fn node(&self, id: NodeId) -> String {
         match self.actor_of(id) {
             Some(actor) => self.actor(actor).to_owned(),
@@ -49,7 +52,7 @@ impl Names {
         }
     }
 
-    /// A node's port, from its address.
+    /// Returns the display name (port) of the node at `addr`.
     pub fn addr(addr: Addr) -> String {
         addr.port.to_string()
     }

@@ -1,11 +1,10 @@
-//! What became of the writes that a person's own clients made.
+//! Tracks the outcome of writes made by the user's own clients.
 //!
-//! The problem: "OK" says that one node has a write, and a person wants to know who has it now. The
-//! idea: what a write should have left behind is known from its command and its reply; the
-//! keyspaces of the moment say who has that. A write that a later one has replaced counts as lost
-//! if it never reached the master that acknowledged the later one (`lineage`). Of commands whose
-//! effect depends on what was there before, such as APPEND, of values that expire, and of keys that
-//! a workload writes as well, nothing is claimed but the answer.
+//! An `OK` only says that one node had the write; this view shows which nodes have it now. The
+//! expected value is derived from the command and its reply, and compared with the current
+//! keyspaces. An overwritten write counts as lost if it never reached the master that acknowledged
+//! the later write. Only the reply is reported for commands whose effect depends on the previous
+//! value (such as APPEND), for values that expire, and for keys that a workload also writes.
 
 use std::collections::BTreeMap;
 
@@ -27,43 +26,49 @@ use crate::world::heirs::Member;
 use crate::world::step::Port;
 use crate::world::trace::Trace;
 
-/// One write of a person's own client.
+/// A write made by one of the user's own clients.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OwnWrite {
-    /// The position of the event in which it was asked for the last time.
+    /// The trace position at which the command was last sent.
     pub position: usize,
+    /// The time at which the command was last sent, since the cluster was formed.
     pub elapsed: Span,
+    /// The client's name.
     pub client: String,
+    /// The command line, with quoted arguments.
     pub command: String,
+    /// The command's first key, quoted.
     pub key: String,
+    /// The write's current status.
     pub fate: Fate,
 }
 
-/// What became of a write, at the moment that is shown.
+/// The status of a write at the displayed instant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Fate {
-    /// No answer yet.
+    /// No reply yet.
     Open,
-    /// The answer was an error, or that nothing was changed.
+    /// The reply was an error, or said that nothing changed.
     Refused(String),
-    /// The connection ended without an answer: it may have happened, or not.
+    /// The connection closed without a reply; the write may or may not have been applied.
     Unanswered,
-    /// It was acknowledged, and what it left behind cannot be told from its command.
+    /// Acknowledged by node `by`; the resulting value cannot be verified.
     Acknowledged { by: u16 },
-    /// It was acknowledged, and a later one of the same key was, too.
+    /// Acknowledged by node `by`, then overwritten by a later acknowledged write.
     Replaced { by: u16 },
-    /// The owner of the slot has it, and so have these other nodes that run. If the key has moved
-    /// before its slot, or the owner lost it and its replicas did not, `owner` is a node that may
+    /// The slot's `owner` has the write, as do the running nodes in `copies`. If the key migrated
+    /// ahead of its slot, or the owner lost it but its replicas did not, `owner` is a node that may
     /// own the slot later.
     Kept { owner: u16, copies: Vec<u16> },
-    /// It was acknowledged, and neither the owner of the slot nor a node that may own it has it.
+    /// Acknowledged by node `by`, but held by neither the slot's owner nor any node that may become
+    /// its owner.
     Lost { by: u16, owner: Option<u16>, copies: Vec<u16> },
 }
 
-/// At most so many writes are told, the newest.
+/// The maximum number of writes reported; the newest are kept.
 const OWN_MAX: usize = 50;
 
-/// A write that was asked for, and what is known of its answer.
+/// A write command that was sent, and the state of its reply.
 struct Asked {
     position: usize,
     at: Time,
@@ -76,7 +81,7 @@ struct Asked {
 enum Answer {
     Open,
     Lost,
-    /// `position` is that of the client's note.
+    /// A reply from node `by`. `position` is that of the client's event.
     Given {
         by: u16,
         reply: Reply,
@@ -84,7 +89,8 @@ enum Answer {
     },
 }
 
-/// The writes of all clients among the first `until` events, oldest first.
+/// Returns the most recent writes of the user's clients before trace position `until`, oldest
+/// first.
 pub fn own_writes(world: &World, trace: &Trace, stage: &Stage, until: usize) -> Vec<OwnWrite> {
     let names = Names::of(world);
     let asked = asked(trace, trace.start()..until.min(trace.len()));
@@ -101,19 +107,19 @@ pub fn own_writes(world: &World, trace: &Trace, stage: &Stage, until: usize) -> 
     asked.iter().enumerate().skip(first).map(told).collect()
 }
 
-/// An acknowledged string that the cluster has lost.
+/// An acknowledged string write that the cluster has lost.
 pub(super) struct LostWrite {
-    /// The position of its request.
+    /// The trace position of the request.
     pub position: usize,
     pub key: Bytes,
-    /// The node that acknowledged it.
+    /// The port of the node that acknowledged the write.
     pub by: u16,
     pub bytes: Bytes,
-    /// The same, as a key's chip shows it.
+    /// `bytes`, formatted for display.
     pub value: String,
 }
 
-/// The lost writes among the notes of clients at these positions.
+/// Returns the lost writes among the client events at `positions`.
 pub(super) fn lost_writes(
     world: &World,
     trace: &Trace,
@@ -140,7 +146,8 @@ pub(super) fn lost_writes(
     asked.iter().enumerate().skip(asked.len().saturating_sub(OWN_MAX)).filter_map(lost).collect()
 }
 
-/// The newest acknowledged write of each key. A node that was told to flush has none any more.
+/// Maps each key to the index of its newest acknowledged write. A flush drops the entries of the
+/// flushed node.
 fn newest(asked: &[Asked]) -> BTreeMap<Bytes, usize> {
     let mut newest: BTreeMap<Bytes, usize> = BTreeMap::new();
     for (index, write) in asked.iter().enumerate() {
@@ -153,7 +160,8 @@ fn newest(asked: &[Asked]) -> BTreeMap<Bytes, usize> {
     newest
 }
 
-/// Reads the notes of clients: a command that was sent on counts once, as it was asked last.
+/// Collects the writes from the client events at `positions`. A redirected command counts once, as
+/// its last attempt.
 fn asked(trace: &Trace, positions: impl Iterator<Item = usize>) -> Vec<Asked> {
     let mut writes: Vec<Asked> = Vec::new();
     let mut open: BTreeMap<ActorId, usize> = BTreeMap::default();
@@ -164,7 +172,7 @@ fn asked(trace: &Trace, positions: impl Iterator<Item = usize>) -> Vec<Asked> {
         match &**note {
             ClientNote::Asked { args, .. } => {
                 let Some(write) = write_of(event, position, args) else {
-                    // ASKING, and the question for the map, stand between two tries.
+                    // ASKING and slot map refreshes come between two attempts.
                     continue;
                 };
                 let again = open.get(&client).copied();
@@ -200,7 +208,7 @@ fn write_of(event: &Event, position: usize, args: &[Bytes]) -> Option<Asked> {
     Some(Asked { position, at, client, args, key, answer: Answer::Open })
 }
 
-/// Who acknowledged a write.
+/// Returns the port of the node that acknowledged `write`, if one did.
 fn acknowledged(write: &Asked) -> Option<u16> {
     match &write.answer {
         Answer::Given { by, reply, .. } if !is_refusal(write, reply) => Some(*by),
@@ -208,7 +216,7 @@ fn acknowledged(write: &Asked) -> Option<u16> {
     }
 }
 
-/// Whether a reply says that nothing was written.
+/// Whether `reply` means that nothing was written.
 fn is_refusal(write: &Asked, reply: &Reply) -> bool {
     match reply {
         Reply::Error(_) => true,
@@ -222,12 +230,12 @@ fn is_named(write: &Asked, name: &str) -> bool {
     write.args[0].eq_ignore_ascii_case(name.as_bytes())
 }
 
-/// SET with GET answers with the old value, whether or not it wrote.
+/// Whether a SET has the GET option, with which it returns the old value whether or not it wrote.
 fn has_get(write: &Asked) -> bool {
     write.args.iter().skip(3).any(|arg| arg.eq_ignore_ascii_case(b"get"))
 }
 
-/// The fate of the first of `writes`; the others came after it.
+/// Returns the status of the first of `writes`; the rest are later writes.
 fn fate(
     (world, trace): (&World, &Trace),
     stage: &Stage,
@@ -253,7 +261,7 @@ fn fate(
         };
     }
     let is_shared = world.workload().is_some() && write.key.starts_with(b"key:");
-    // A later write without an answer may have changed the key.
+    // A later write without a reply may have changed the key.
     let is_unsure = |it: &Asked| it.key == write.key && !matches!(it.answer, Answer::Given { .. });
     let expected =
         left_behind(write, reply).filter(|_| !is_shared && !writes.iter().any(is_unsure));
@@ -289,7 +297,8 @@ fn fate(
     }
 }
 
-/// Without a cluster, the master of the node that acknowledged a write.
+/// Returns the master of the node at `port`, or `port` itself if it has none. For standalone
+/// servers.
 fn master_of(stage: &Stage, port: u16) -> u16 {
     match stage.nodes.iter().find(|node| node.port == port).map(|node| node.role) {
         Some(RoleOnStage::Replica { of: Some(master) }) => master,
@@ -318,13 +327,14 @@ fn is_explained(world: &World, trace: &Trace, write: &Asked, by: u16) -> bool {
     server.node.gauges().evicted_keys > 0 || is_owner && !since.into_iter().any(is_upset)
 }
 
-/// Whether another master claims the key's slot with a greater epoch.
+/// Whether a master other than `port` claims the key's slot with a greater config epoch.
 fn is_outdated(world: &World, port: u16, key: &[u8]) -> bool {
     let claims = world.servers().filter(|(.., it)| it.node.own_slots().contains(slot_of_key(key)));
     claims.max_by_key(|(.., it)| it.node.config_epoch()).is_some_and(|it| it.1.number() != port)
 }
 
-/// The master that acknowledged the next write of the key, if it never had the first of `writes`.
+/// Returns the master that acknowledged the key's next write, if it never received the first of
+/// `writes`.
 fn missed_by_successor(world: &World, trace: &Trace, writes: &[Asked]) -> Option<u16> {
     let (write, later) = writes.split_first()?;
     let Answer::Given { by, position, .. } = write.answer else { return None };
@@ -335,9 +345,9 @@ fn missed_by_successor(world: &World, trace: &Trace, writes: &[Asked]) -> Option
         .then_some(successor)
 }
 
-/// A node that may come to own the slot and has this value. A replica counts only if its master
-/// acknowledged the write and lost it: otherwise it may be that master itself, succeeded since, and
-/// about to throw its copy away.
+/// Returns a node that has the `expected` value and may become the slot's owner. A replica counts
+/// only if its master acknowledged the write and lost it; otherwise it may be the demoted old
+/// master, about to discard its copy.
 fn heir(world: &World, write: &Asked, expected: &Bytes, is_own_loss: bool) -> Option<u16> {
     let (members, slot) = (world.members(), slot_of_key(&write.key));
     let has_it = |member: &&Member| value(member.keyspace, &write.key) == Some(expected);
@@ -347,8 +357,8 @@ fn heir(world: &World, write: &Asked, expected: &Bytes, is_own_loss: bool) -> Op
     heirs.max_by_key(|member| member.is_master).map(|member| member.addr.port())
 }
 
-/// Whether a node is the owner, or follows it: nobody else should have the key, and not to have a
-/// key that was deleted is no copy of anything.
+/// Whether the node at `port` is `owner` or one of its replicas. Other nodes should not have the
+/// key, so its absence there is not a copy of a deletion.
 fn is_concerned(world: &World, port: u16, owner: Option<u16>) -> bool {
     let node_at = |port: u16| Port::new(port).and_then(|port| world.node(port));
     let Some(owner) = owner else { return true };
@@ -367,7 +377,8 @@ fn is_condition(option: &[u8]) -> bool {
     option.eq_ignore_ascii_case(b"nx") || option.eq_ignore_ascii_case(b"xx")
 }
 
-/// What stands at the key after the write: `Some(None)` is no value; nothing if it cannot be told.
+/// Returns the value that `write` should leave at its key: `Some(None)` if deleted, `None` if
+/// unknown.
 fn left_behind(write: &Asked, reply: &Reply) -> Option<Option<Bytes>> {
     let name = String::from_utf8_lossy(&write.args[0]).to_ascii_lowercase();
     let arg = |index: usize| write.args.get(index).cloned();

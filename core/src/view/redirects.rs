@@ -1,5 +1,4 @@
-//! Where clients outside of the simulation were sent on: the few things of them that a person
-//! wants to see one by one, out of a hundred thousand calls.
+//! The recent redirects of external clients, picked out of their possibly very many commands.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,24 +8,25 @@ use crate::world::client::{ClientNote, Redirect};
 use crate::world::event::{Event, EventKind};
 use crate::world::trace::Trace;
 
-/// A redirect that a real client was given.
+/// A redirect sent to an external client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Redirected {
+    /// The redirect's position in the trace.
     pub position: usize,
-    /// Since the cluster was formed.
+    /// The time since the cluster was formed.
     pub elapsed: Span,
-    /// The node that said so; nothing where the trace keeps no traffic.
+    /// The node that sent the redirect; `None` if the trace does not record traffic.
     pub by: Option<String>,
-    /// What it said: `MOVED 3999 127.0.0.1:7000`.
+    /// The redirect's text: `MOVED 3999 127.0.0.1:7000`.
     pub text: String,
 }
 
-/// As many are shown.
+/// The maximum number of redirects returned.
 const SHOWN_MAX: usize = 8;
-/// As many events are looked through for them.
+/// The maximum number of events scanned for redirects.
 const LOOKED_AT_MAX: usize = 20_000;
 
-/// The last redirects of programs outside before a position, oldest first.
+/// Returns the last redirects of external clients before trace position `until`, oldest first.
 pub fn redirects(
     trace: &Trace,
     names: &Names,

@@ -1,8 +1,8 @@
-//! Rules: which function of Redis decides an event.
+//! Rules: maps each event to the Redis function that decides it.
 //!
-//! Whoever wants to check an explanation against the source, or against `docs/FIDELITY.md`, needs a
-//! name to look for. What people and the network do has no rule; neither have hazards, which no
-//! node notices. A test checks that FIDELITY.md tells of every name.
+//! The names let a reader check an explanation against the Redis source or `docs/FIDELITY.md`. User
+//! steps, network events and hazards (which no node observes) have no rule. A test checks that
+//! FIDELITY.md mentions every name.
 
 use crate::world::client::ClientNote;
 use crate::world::event::{Event, EventKind};
@@ -52,7 +52,7 @@ pub const SENTINEL_VOTE: &str = "sentinel.c: sentinelVoteLeader";
 pub const SENTINEL_CHOICE: &str = "sentinel.c: sentinelSelectSlave";
 pub const SENTINEL_FAILOVER: &str = "sentinel.c: sentinelFailoverStateMachine";
 
-/// All names that [`rule_of`] gives.
+/// All names that [`rule_of`] can return.
 pub const RULES: [&str; 44] = [
     COMMAND,
     CRON,
@@ -100,7 +100,7 @@ pub const RULES: [&str; 44] = [
     SENTINEL_FAILOVER,
 ];
 
-/// The function of Redis that decides an event, as FIDELITY.md names it.
+/// Returns the Redis function that decides `event`, as named in FIDELITY.md, if there is one.
 pub fn rule_of(event: &Event) -> Option<&'static str> {
     match &event.kind {
         EventKind::Fact(fact) => super::facts::rule_of(fact),

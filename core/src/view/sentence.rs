@@ -1,17 +1,17 @@
-//! Sentences: what an event says to a person.
+//! Sentences: translatable descriptions of events.
 //!
-//! A sentence is a template and its fields; the words of a language are a table of templates
-//! ([`super::english`]), so that a translation is another table. A field is a name or a number,
-//! already printed.
+//! A sentence is a template key and its fields. Each language is a table of templates (see
+//! [`super::english`]), so a translation is another table. A field is an already formatted name or
+//! number.
 
 use serde::{Deserialize, Serialize};
 
 use super::english;
 
-/// Templates by their keys, sorted by key.
+/// A table of `(key, template)` pairs, sorted by key.
 pub type Words = &'static [(&'static str, &'static str)];
 
-/// One sentence, not yet in any language.
+/// A language-independent message: a template key and its fields.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sentence {
     /// The template's key.
@@ -21,6 +21,7 @@ pub struct Sentence {
 }
 
 impl Sentence {
+    /// Creates a sentence for the template `key`, without fields.
     pub fn new(key: &str) -> Sentence {
         Sentence { key: key.to_owned(), fields: Vec::new() }
     }
@@ -31,7 +32,7 @@ impl Sentence {
         self
     }
 
-    /// The sentence in English.
+    /// Renders the sentence in English.
     pub fn english(&self) -> String {
         let template = english::template(&self.key).unwrap_or(&self.key);
         let mut text = template.to_owned();
@@ -42,7 +43,7 @@ impl Sentence {
     }
 }
 
-/// Milliseconds as people say them: `640 ms`, `2.1 s`.
+/// Formats milliseconds for display: `640 ms`, `2.1 s`.
 pub fn spoken_ms(millis: u64) -> String {
     match millis {
         0..1_000 => format!("{millis} ms"),
@@ -50,7 +51,7 @@ pub fn spoken_ms(millis: u64) -> String {
     }
 }
 
-/// A count with its noun: `1 vote`, `2 votes`.
+/// Formats a count with its noun: `1 vote`, `2 votes`.
 pub fn counted(count: u64, noun: &str) -> String {
     if count == 1 { format!("1 {noun}") } else { format!("{count} {noun}s") }
 }

@@ -1,4 +1,4 @@
-//! The map of slots: who owns them, who thinks otherwise, and where the keys are.
+//! The slot map: slot owners, nodes whose view differs, and key counts.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,20 +8,21 @@ use crate::words::{NodeId, Slot, SlotRange};
 use crate::world::World;
 use crate::world::actor::Server;
 
-/// All slots, as they are and as nodes believe them to be.
+/// The ownership of all slots, overall and in each node's view.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SlotMap {
-    /// As the stage shows them.
+    /// The slot ranges and their owners, as on the stage.
     pub ring: Vec<Arc>,
-    /// The nodes whose own map differs from that, each with its runs that do.
+    /// The port of each node whose own slot map differs from `ring`, with the ranges that differ.
     pub otherwise: Vec<(u16, Vec<Arc>)>,
-    /// The slots in which the owner has keys, and how many.
+    /// The slots in which the owner has keys, with the key count.
     pub keys: Vec<(Slot, u64)>,
-    /// The slots that a node has open, and the other side, by the node's port.
+    /// The migrating and importing slots, as the node's port, the slot, and its state with the
+    /// peer's port.
     pub open: Vec<(u16, Slot, Open<Option<u16>>)>,
 }
 
-/// The map that goes with a stage.
+/// Builds the slot map for `stage`.
 pub fn slot_map(world: &World, stage: &Stage) -> SlotMap {
     let ports = Ports::of(world);
     let mut otherwise: Vec<(u16, Vec<Arc>)> = world
@@ -39,7 +40,7 @@ pub fn slot_map(world: &World, stage: &Stage) -> SlotMap {
     SlotMap { ring: stage.ring.clone(), otherwise, keys, open: open_slots(world, &ports) }
 }
 
-/// What the nodes that are not gone have open.
+/// Returns the migrating and importing slots of all nodes whose process exists.
 fn open_slots(world: &World, ports: &Ports) -> Vec<(u16, Slot, Open<Option<u16>>)> {
     let alive = world.servers().filter(|(_, _, server)| truth(server) != Truth::Gone);
     let mut open: Vec<_> = alive
@@ -52,20 +53,20 @@ fn open_slots(world: &World, ports: &Ports) -> Vec<(u16, Slot, Open<Option<u16>>
     open
 }
 
-/// The slots with keys that a node owns on this stage.
+/// Returns the key count of each non-empty slot that the node owns on `stage`.
 fn keys_of(server: &Server, port: u16, stage: &Stage) -> Vec<(Slot, u64)> {
     let owns = |slot: &Slot| owner_in(&stage.ring, *slot) == Some(port);
     let keyspace = server.node.keyspace();
     keyspace.used_slots().filter(owns).map(|slot| (slot, keyspace.count_in_slot(slot))).collect()
 }
 
-/// The owner of a slot on a ring.
+/// Returns the port of the owner of `slot` in `ring`, if it has one.
 pub fn owner_in(ring: &[Arc], slot: Slot) -> Option<u16> {
     let run = ring.partition_point(|arc| arc.slots.last < slot);
     ring.get(run).and_then(|arc| arc.owner)
 }
 
-/// The runs about which a node thinks otherwise.
+/// Returns the ranges for which a node's slot map differs from `ring`.
 fn differing(server: &Server, ring: &[Arc], ports: &Ports) -> Vec<Arc> {
     let mut runs: Vec<Arc> = Vec::new();
     for arc in ring {

@@ -1,8 +1,8 @@
-//! The stage: truth and belief side by side.
+//! The stage view: actual process state next to the nodes' views of each other.
 //!
-//! *Truth* is what became of a process: it runs, stands still, or is gone. *Belief* is what each
-//! node holds of each other one. The two are kept apart here, so that nothing is ever shown as
-//! failed because it was killed.
+//! *Truth* is the state of a process: running, paused or gone. *Belief* is each node's view of the
+//! others. The two are kept separate, so that a node is never shown as failed merely because it was
+//! killed.
 
 use serde::{Deserialize, Serialize};
 
@@ -14,92 +14,118 @@ use crate::world::actor::{Process, Server};
 use crate::world::paths::PathFault;
 use crate::world::step::Port;
 
-/// All nodes, and who owns which slots.
+/// A snapshot of all nodes, slot owners and network faults, for display.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Stage {
-    /// Whose beliefs these are; nothing if they are the truth and everybody's own beliefs.
+    /// The port of the node whose view this is; `None` for the actual state plus every node's own
+    /// view.
     pub seen_by: Option<u16>,
-    /// Since the cluster was formed.
+    /// The time since the cluster was formed.
     pub elapsed: Span,
+    /// The configured `cluster-node-timeout`, in milliseconds.
     pub node_timeout_ms: u64,
+    /// The nodes, sorted by port.
     pub nodes: Vec<NodeOnStage>,
-    /// Nothing if the servers belong to no cluster.
+    /// The slot ranges and their owners; empty if cluster mode is disabled.
     pub ring: Vec<Arc>,
-    /// What is wrong with the network between nodes. It is the person's own doing and no node's
-    /// belief, so it is the same whoever looks.
+    /// The network faults between nodes. The user injects them, so they are the same in every view.
     pub faults: Vec<Fault>,
 }
 
-/// What is wrong with the way from one node to another.
+/// The faults on the one-way network path between two nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fault {
+    /// The sender's port.
     pub from: u16,
+    /// The receiver's port.
     pub to: u16,
+    /// Whether the path is partitioned.
     pub is_cut: bool,
-    /// How long each message takes, if the way was made slow.
+    /// The path's latency, if it was slowed.
     pub latency: Option<Span>,
-    /// The kinds of message that are lost, by the words of `$ drop`.
+    /// The message types that are dropped, as named in `$ drop`.
     pub drops: Vec<String>,
 }
 
-/// What became of a process.
+/// The actual state of a node's process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Truth {
+    /// The process is running.
     Running,
+    /// The process is paused, or blocked by a slow command.
     Paused,
+    /// The process has exited, crashed or been killed.
     Gone,
 }
 
-/// One node, with what the others think of it.
+/// One node's state, with the other nodes' views of it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct NodeOnStage {
+    /// The node's port.
     pub port: u16,
+    /// The state of the node's process.
     pub truth: Truth,
-    /// Its own belief; of a node that is gone, its last one.
+    /// The role in the node's own view; the last one if the process is gone.
     pub role: RoleOnStage,
+    /// The cluster state (ok or fail) in the node's view.
     pub health: Health,
+    /// The node's `configEpoch`.
     pub config_epoch: u64,
+    /// The node's `currentEpoch`.
     pub current_epoch: u64,
+    /// The node's replication offset.
     pub offset: u64,
+    /// The number of keys that the node stores.
     pub keys: u64,
+    /// The slots that the node claims.
     pub slots: Vec<SlotRange>,
-    /// By every other node that runs, in the order of ports; of a large cluster, only those that
-    /// say that something is wrong.
+    /// The views of all other nodes that are not gone, sorted by port. In a large cluster, only
+    /// those that are not ok.
     pub opinions: Vec<OpinionOnStage>,
 }
 
+/// A node's role, with its master identified by port.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RoleOnStage {
+    /// A master.
     Master,
-    /// Of the node at this port, if its master is known.
+    /// A replica of the node at port `of`, if its master is known.
     Replica {
         of: Option<u16>,
     },
+    /// A Sentinel.
     Sentinel,
 }
 
-/// What one node thinks of another.
+/// One node's view of another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OpinionOnStage {
+    /// The port of the observing node.
     pub by: u16,
+    /// The observed node's health, as flagged by the observer.
     pub opinion: Opinion,
-    /// How long nothing came from it.
+    /// The milliseconds since the observer last received anything from the node.
     pub silent_ms: u64,
+    /// The node's config epoch, as known to the observer.
     pub config_epoch: u64,
+    /// The node's role, as known to the observer.
     pub role: RoleOnStage,
 }
 
-/// A run of slots on the ring: the owner is who claims it with the greatest config epoch.
+/// A contiguous range of slots with the same owner.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Arc {
+    /// The range of slots.
     pub slots: SlotRange,
+    /// The port of the node that claims the slots with the greatest config epoch; `None` if they
+    /// are unclaimed.
     pub owner: Option<u16>,
 }
 
-/// Above this many nodes the opinions that all is well are left out.
+/// Above this many nodes, opinions that are ok are omitted.
 const ALL_OPINIONS_MAX: usize = 12;
 
-/// The stage as the world is.
+/// Builds the stage from the world's actual state.
 pub fn stage(world: &World) -> Stage {
     let ports = Ports::of(world);
     let nodes =
@@ -121,8 +147,8 @@ pub fn stage(world: &World) -> Stage {
     }
 }
 
-/// The stage as one node believes it to be: what it does not know is not on it, and whatever it
-/// thinks of a node is the only opinion there is. Nothing if there is no such node.
+/// Builds the stage as the node at `port` sees it: only the nodes that it knows, and only its own
+/// opinions. `None` if there is no such node.
 pub fn stage_seen_by(world: &World, port: Port) -> Option<Stage> {
     let viewer = world.server(world.find(port)?)?;
     let ports = Ports::of(world);
@@ -153,7 +179,7 @@ pub fn stage_seen_by(world: &World, port: Port) -> Option<Stage> {
     })
 }
 
-/// What is wrong between two nodes; clients are left out.
+/// Returns the network faults between nodes, ignoring clients.
 fn faults(world: &World) -> Vec<Fault> {
     let paths = world.network().paths();
     let port = |actor: ActorId| paths.host(actor).addr.map(|addr| addr.port);
@@ -250,8 +276,8 @@ pub(super) fn opinion(
     }
 }
 
-/// Each slot with the node that claims it at the greatest epoch, as runs; slots that nobody claims
-/// are runs without an owner.
+/// Assigns each slot to the claimant with the greatest config epoch and merges the result into
+/// ranges. Unclaimed ranges have no owner.
 fn ring(world: &World, nodes: &[NodeOnStage]) -> Vec<Arc> {
     use crate::words::{SLOT_COUNT, Slot};
     if world.setup().config.cluster_enabled == Switch::No {

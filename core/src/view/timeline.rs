@@ -1,8 +1,8 @@
-//! The timeline: which events a person is shown, and at which of them the play stops.
+//! The timeline: which events are displayed, and at which of them playback stops.
 //!
-//! Heartbeats are hidden; so is what merely repeats. The play stops at *moments*: the first
-//! suspicion, the quorum, the election, the vote, the change of state, the lost write, each once
-//! per fault, so that a failover has six to eight of them.
+//! Heartbeats and repetitions are hidden. Playback stops at *moments* (milestones): the first
+//! PFAIL, the quorum, the election, the vote, the state change, the lost write. Each occurs once
+//! per fault, so a failover has six to eight.
 
 use std::mem::Discriminant;
 
@@ -21,54 +21,77 @@ use crate::world::hazard::Hazard;
 use crate::world::step::Step;
 use crate::world::trace::Trace;
 
-/// How much of the traffic a person is shown.
+/// The level of detail at which events are displayed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Filter {
-    /// What changed something, and every "no".
+    /// Every event that changed something, and every denial.
     News,
-    /// What is new in the news: of the many nodes that come to notice the same, the first.
+    /// Like `News`, but a fact that many nodes report is shown only for the first.
     Story,
-    /// The moments only.
+    /// Only milestones (moments).
     Moments,
 }
 
-/// One event as it is told.
+/// An event, described for display.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Told {
+    /// The event's id.
     pub event: EventId,
+    /// The event's position in the trace.
     pub position: usize,
-    /// Since the cluster was formed.
+    /// The time since the cluster was formed.
     pub elapsed: Span,
+    /// The name of the actor to which the event belongs.
     pub node: String,
+    /// The language-independent description.
     pub sentence: Sentence,
+    /// The description in English.
     pub text: String,
-    /// From whom the news came, if a message brought it.
+    /// The sender of the message that caused the event, if any.
     pub from: Option<String>,
+    /// The kind of milestone that the event is, if any.
     pub moment: Option<Moment>,
 }
 
-/// A kind of decision point, with its mark on the timeline.
+/// A kind of milestone that is marked on the timeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Moment {
+    /// A user step that injects a fault or changes the cluster.
     Step,
+    /// A node flagged a peer as PFAIL.
     Pfail,
+    /// A node flagged a peer as FAIL by quorum.
     Fail,
+    /// A node's cluster state changed to fail.
     Down,
+    /// A node's cluster state changed to ok.
     Up,
+    /// A replica scheduled a delayed election.
     Scheduled,
+    /// A master paused writes for a manual failover.
     Handover,
+    /// A replica or Sentinel started an election.
     Election,
+    /// A vote was denied, or an election failed.
     Refused,
+    /// A replica was promoted to master.
     Won,
+    /// An acknowledged write was lost.
     Lost,
+    /// Two masters claimed the same slot.
     TwoMasters,
+    /// A read returned a stale value.
     Stale,
+    /// Two clients held the same lock.
     LockedTwice,
+    /// A Sentinel flagged an instance as subjectively down.
     Sdown,
+    /// A Sentinel flagged a master as objectively down.
     Odown,
 }
 
 impl Moment {
+    /// Every kind of milestone.
     pub const ALL: [Moment; 16] = [
         Moment::Step,
         Moment::Pfail,
@@ -109,7 +132,7 @@ impl Moment {
         }
     }
 
-    /// The words by which the timeline marks it.
+    /// The label shown on the timeline.
     pub const fn label(self) -> &'static str {
         match self {
             Moment::Step => "step",
@@ -131,8 +154,8 @@ impl Moment {
         }
     }
 
-    /// Whether the play stops here. What the person did themselves, and a replica that begins to
-    /// wait, are marks only.
+    /// Whether playback stops at this milestone. User steps and scheduled elections are only
+    /// marked.
     pub const fn is_stop(self) -> bool {
         !matches!(self, Moment::Step | Moment::Scheduled)
     }
@@ -176,7 +199,8 @@ impl Moment {
     }
 }
 
-/// Whether a step changes what can happen, rather than letting time pass or asking something.
+/// Whether `step` alters the scenario, rather than advancing time, creating a client or sending an
+/// ordinary command.
 pub(crate) fn is_fault(step: &Step) -> bool {
     match step {
         Step::Run(_) | Step::RunUntil { .. } | Step::Client { .. } => false,
@@ -187,7 +211,7 @@ pub(crate) fn is_fault(step: &Step) -> bool {
     }
 }
 
-/// Whether a person is shown an event.
+/// Whether `event` is displayed to the user at all.
 pub fn is_news(event: &Event) -> bool {
     match &event.kind {
         EventKind::Step(step) => !matches!(**step, Step::Run(_) | Step::RunUntil { .. }),
@@ -216,26 +240,26 @@ pub fn is_news(event: &Event) -> bool {
     }
 }
 
-/// What of a trace is worth a stop, and what is worth a story; grows with the trace.
+/// An incremental index of a trace's milestones and story events.
 #[derive(Clone, Debug, Default)]
 pub struct Moments {
     found: Vec<(usize, Moment)>,
-    /// How many were forgotten with the trace.
+    /// The number of milestones dropped when the trace was trimmed.
     forgotten: usize,
-    /// The kinds of moment since the last fault; of a hazard, also the way in which it came true.
+    /// The milestone kinds seen since the last fault; for a hazard, also how it occurred.
     seen: Vec<(Moment, &'static str)>,
     story: Vec<usize>,
-    /// The kinds of fact since the last fault.
+    /// The fact kinds seen since the last fault.
     told: Vec<(Discriminant<Fact>, Option<Signal>)>,
     /// The positions of the steps that send a command.
     commands: Vec<usize>,
     journal: Journal,
-    /// How far the trace was read.
+    /// The trace position up to which events are indexed.
     read: usize,
 }
 
 impl Moments {
-    /// Reads what was added to the trace since the last time, and forgets what the trace forgot.
+    /// Indexes the events added to `trace` since the last call, and drops those trimmed from it.
     pub fn read(&mut self, trace: &Trace) {
         let start = trace.start();
         let forgotten = self.found.partition_point(|&(at, _)| at < start);
@@ -273,8 +297,8 @@ impl Moments {
         }
     }
 
-    /// Whether no other node has noticed the same since the last fault. What people and clients do,
-    /// and each vote, is always new.
+    /// Whether `event` is the first fact of its kind since the last fault. Steps, client events and
+    /// votes always count as new.
     fn is_new(&mut self, event: &Event) -> bool {
         let EventKind::Fact(fact) = &event.kind else { return true };
         let signal = fact.alert().map(|alert| alert.signal);
@@ -291,12 +315,12 @@ impl Moments {
             )
     }
 
-    /// All moments, oldest first, with their positions: once per kind per fault.
+    /// The milestones with their trace positions, oldest first; at most one per kind per fault.
     pub fn all(&self) -> &[(usize, Moment)] {
         &self.found
     }
 
-    /// How many moments there were, those included that the trace has forgotten.
+    /// The total number of milestones, including those trimmed from the trace.
     pub fn count(&self) -> usize {
         self.forgotten + self.found.len()
     }
@@ -310,16 +334,18 @@ impl Moments {
         &self.journal
     }
 
+    /// Whether the event at `position` is a milestone.
     pub fn is_moment(&self, position: usize) -> bool {
         self.found.binary_search_by_key(&position, |&(at, _)| at).is_ok()
     }
 
+    /// Whether the event at `position` passes the `Story` filter.
     pub fn is_story(&self, position: usize) -> bool {
         self.story.binary_search(&position).is_ok()
     }
 }
 
-/// One event in words.
+/// Describes the event at `position`; `None` if it is not in the trace.
 pub fn tell(trace: &Trace, position: usize, origin: Time, names: &Names) -> Option<Told> {
     let event = trace.get(position)?;
     let sentence = events::sentence_of(event, names);
@@ -335,7 +361,7 @@ pub fn tell(trace: &Trace, position: usize, origin: Time, names: &Names) -> Opti
     })
 }
 
-/// Who sent the message that brought an event about.
+/// Returns the sender of the message that caused `event`.
 fn brought_by(trace: &Trace, event: &Event) -> Option<crate::words::ActorId> {
     match &trace.find(event.cause?)?.kind {
         EventKind::Received { from, .. } => *from,
@@ -343,7 +369,7 @@ fn brought_by(trace: &Trace, event: &Event) -> Option<crate::words::ActorId> {
     }
 }
 
-/// The next event that is shown, after (or before) a position.
+/// Returns the position of the nearest event after (or before) `position` that satisfies `shown`.
 pub fn next_shown(
     trace: &Trace,
     position: usize,
@@ -357,8 +383,11 @@ pub fn next_shown(
     }
 }
 
+/// A direction along the timeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Direction {
+    /// Towards later events.
     Forward,
+    /// Towards earlier events.
     Back,
 }

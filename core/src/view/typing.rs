@@ -1,18 +1,19 @@
-//! What may be typed next: the words that fit, and how a line goes on.
+//! Completion and help for the prompt: candidate words and usage hints.
 //!
-//! The prompts of the shell and of the page read the same rows as the parsers, so that what they
-//! offer is what is understood.
+//! The prompts of the CLI and the web app use the same tables as the parsers, so they only offer
+//! what can be parsed.
 
 use crate::node::{self, Config};
 use crate::world::condition::FORMS;
 use crate::world::step::{MESSAGE_KINDS, VERBS, Verb};
 
-/// The verb of this name.
+/// Looks up a step verb by name.
 pub fn verb(name: &str) -> Option<&'static Verb> {
     VERBS.iter().find(|verb| verb.name == name)
 }
 
-/// The words that may follow those of a command: its name, or a subcommand, in capitals.
+/// Returns the uppercase completions after the words `before`: command names, or a command's
+/// subcommands.
 pub fn command_words(before: &[&str]) -> Vec<String> {
     let names = node::specs_ever().map(|spec| spec.name);
     let capitals = str::to_ascii_uppercase;
@@ -24,14 +25,14 @@ pub fn command_words(before: &[&str]) -> Vec<String> {
         }
         _ => Vec::new(),
     };
-    // Who types `ge` wants GET, and not GEOADD.
+    // Shorter names first: `ge` should complete to GET, not GEOADD.
     let len = |word: &String| if before.is_empty() { word.len() } else { 0 };
     found.sort_by(|one, other| len(one).cmp(&len(other)).then_with(|| one.cmp(other)));
     found.dedup();
     found
 }
 
-/// What may follow a verb: its own words, those of conditions, and the ports that there are.
+/// Returns the completions after `verb`: its keywords, condition keywords, and the given ports.
 pub fn verb_words(verb: &Verb, ports: &[u16]) -> Vec<String> {
     let mut found = literals(verb.usage);
     if verb.usage.contains("CONDITION") {
@@ -50,7 +51,7 @@ pub fn verb_words(verb: &Verb, ports: &[u16]) -> Vec<String> {
     found
 }
 
-/// The words of a usage that are typed as they stand.
+/// Returns the literal keywords of a usage string, without its uppercase parameters.
 fn literals(usage: &str) -> Vec<String> {
     let is_part = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '.');
     let words = usage.split(|c: char| !is_part(c));
@@ -58,26 +59,26 @@ fn literals(usage: &str) -> Vec<String> {
     words.filter(is_literal).map(str::to_owned).collect()
 }
 
-/// The words among `all` that begin like what has been typed, whatever the case.
+/// Returns the words in `all` that start with `typed`, ignoring case.
 pub fn beginning<'a>(all: &'a [String], typed: &'a str) -> impl Iterator<Item = &'a String> {
     all.iter().filter(move |word| {
         word.get(..typed.len()).is_some_and(|begin| begin.eq_ignore_ascii_case(typed))
     })
 }
 
-/// The arguments of a command, of whose name these are all the words.
+/// Returns the argument syntax of the command whose full name is `words`.
 pub fn command_usage(words: &[&str]) -> Option<&'static str> {
     let name = words.join("|").to_ascii_lowercase();
     node::specs_ever().find(|spec| spec.name == name).map(|spec| spec.usage)
 }
 
-/// What follows the name of a verb.
+/// Returns the argument syntax of the verb `name`.
 pub fn verb_usage(name: &str) -> Option<&'static str> {
     let usage = verb(name)?.usage;
     usage.strip_prefix("$ ")?.strip_prefix(name).map(str::trim_start)
 }
 
-/// The help on a verb; nothing if there is no such verb.
+/// Returns the help lines for a verb; `None` if there is no such verb.
 pub fn verb_help(name: &str) -> Option<Vec<String>> {
     let verb = verb(name)?;
     let mut lines = vec![
@@ -92,12 +93,12 @@ pub fn verb_help(name: &str) -> Option<Vec<String>> {
     Some(lines)
 }
 
-/// The help on a Redis command, by its name as it is typed; nothing if there is no such command.
+/// Returns the help lines for a Redis command or subcommand; `None` if there is no such command.
 pub fn command_help(name: &str) -> Option<Vec<String>> {
     let wanted = name.to_ascii_lowercase().replace(' ', "|");
     let spec = node::specs_ever().find(|spec| spec.name == wanted)?;
     let usage = format!("{} {}", name.to_ascii_uppercase(), spec.usage);
-    // Redis has no release 9, so only Valkey has what came with it.
+    // Redis has no release 9, so commands added in 9.x are Valkey's.
     let program = if spec.since.starts_with("9.") { "Valkey" } else { "Redis" };
     let summary = format!("  {} (since {program} {})", spec.summary, spec.since);
     Some(vec![usage.trim_end().to_owned(), summary])

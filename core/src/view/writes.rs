@@ -1,4 +1,4 @@
-//! Writes: what was promised to clients, how far the copies are, and what was lost.
+//! The writes view: acknowledged and lost writes, replication progress, and key copies.
 
 use serde::{Deserialize, Serialize};
 
@@ -15,59 +15,72 @@ use crate::world::hazard::Hazard;
 use crate::world::step::Port;
 use crate::world::trace::Trace;
 
-/// What became of what was written.
+/// The state of writes, replication and keys at one instant.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Writes {
     /// Whether there is, or was, a workload.
     pub is_loaded: bool,
-    /// How many writes of the workload were acknowledged.
+    /// The number of acknowledged workload writes.
     pub acknowledged: u64,
-    /// The acknowledged writes that were lost up to the moment, newest last.
+    /// The most recent lost-write events up to the displayed one, newest last.
     pub lost: Vec<Told>,
-    /// Those of the person's own clients, newest last.
+    /// The writes of the user's own clients, newest last.
     pub own: Vec<OwnWrite>,
+    /// The replication stream of each master.
     pub streams: Vec<Stream>,
-    /// At most [`KEYS_MAX`] keys, by name.
+    /// At most [`KEYS_MAX`] keys, sorted by name.
     pub keys: Vec<Copies>,
+    /// The total number of distinct keys on all nodes.
     pub key_count: u64,
 }
 
-/// A master's stream of writes, and how far its replicas are.
+/// A master's replication stream and the progress of its replicas.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Stream {
+    /// The master's port.
     pub master: u16,
+    /// The state of the master's process.
     pub truth: Truth,
-    /// In bytes.
+    /// The master's replication offset, in bytes.
     pub offset: u64,
+    /// The master's replicas.
     pub replicas: Vec<Follower>,
 }
 
-/// A replica of a stream.
+/// A replica's progress in its master's replication stream.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Follower {
+    /// The replica's port.
     pub port: u16,
+    /// The state of the replica's process.
     pub truth: Truth,
+    /// The replica's replication offset, in bytes.
     pub offset: u64,
-    /// Whether its link to the master is up.
+    /// Whether the link to the master is up.
     pub is_linked: bool,
 }
 
-/// Who has a key, and with which value.
+/// The copies of one key across nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Copies {
+    /// The key's name, quoted if necessary.
     pub key: String,
+    /// The key's hash slot.
     pub slot: Slot,
+    /// The port of the slot's owner, if it has one.
     pub owner: Option<u16>,
-    /// What the owner holds, or the first that has the key.
+    /// The key's metadata on the owner, or else on the first node that has the key.
     pub nature: Option<Nature>,
-    /// By port; a node that is gone has what it had when it ended.
+    /// The port of each node that has the key, with a preview of its value. A dead node shows its
+    /// last value.
     pub held: Vec<(u16, String)>,
 }
 
+/// The maximum number of keys listed in the writes view.
 pub const KEYS_MAX: usize = 200;
 const LOST_MAX: usize = 50;
 
-/// The writes of a world, drawn on this stage; `position` is that of the event that is shown.
+/// Builds the writes view for `stage`, up to the displayed event at `position`.
 pub fn writes(world: &World, trace: &Trace, stage: &Stage, position: usize) -> Writes {
     let names = Names::of(world);
     let is_loss = |&at: &usize| {
@@ -122,7 +135,7 @@ fn is_linked(world: &World, port: u16) -> bool {
     node.is_some_and(|node| node.replication().is_connected())
 }
 
-/// Every key with those who have it, and how many keys there are.
+/// Returns the copies of the first [`KEYS_MAX`] keys, and the total number of keys.
 fn copies(world: &World, stage: &Stage) -> (Vec<Copies>, u64) {
     let mut names: Vec<bytes::Bytes> = world
         .servers()

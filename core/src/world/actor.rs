@@ -1,8 +1,8 @@
-//! An actor: whoever takes inputs in and answers with effects.
+//! Actors: the servers and clients of a world, which turn inputs into effects.
 //!
-//! Servers and clients are pure state machines with ports of their own; here they get what the
-//! world knows about them and they do not: whether the process runs, which incarnation it is, how
-//! far its clock is off, what waits while it stands still, when it wants to be woken.
+//! Servers and clients are pure state machines. This module adds the runtime state that only the
+//! world has: whether the process runs, its incarnation, its clock offset, the inputs buffered
+//! while it is paused or busy, and its next wake-up.
 
 use std::collections::VecDeque;
 
@@ -11,106 +11,125 @@ use super::workload::Workload;
 use crate::node::{Caused, Input, Node, Packet};
 use crate::words::{ActorId, ConnId, Dice, EventId, Span, Time};
 
-/// The period of `serverCron` (hz 10), and how late the timer of a real process is at most.
+/// The period of `serverCron` (hz 10).
 pub const TICK: Span = Span::from_millis(100);
 const TICK_LATE_MAX: u64 = 1_000;
 
-/// A participant of the world.
+/// A participant in the simulation: a server or a client.
 #[derive(Clone, Debug)]
 pub enum Actor {
+    /// A Redis server process.
     Server(Box<Server>),
+    /// A client, the workload, or the external clients.
     User(Box<User>),
 }
 
-/// A node, its process and its machine.
+/// A node together with its process state, clock offset and cron timer.
 #[derive(Clone, Debug)]
 pub struct Server {
+    /// The node's state machine.
     pub node: Node,
+    /// The state of the node's process.
     pub process: Process,
-    /// How many times the process was started before.
+    /// The number of restarts of the process.
     pub incarnation: u32,
-    /// What has left it something to do in the next turn of its loop.
+    /// The event that left work for the next iteration of the event loop.
     pub left_by: Option<EventId>,
-    /// How far its clock is ahead, in microseconds.
+    /// The offset of the node's clock from simulated time, in microseconds.
+    /// The offset of the node's clock from simulated time, in microseconds.
     clock_offset: i64,
     timer: Dice,
 }
 
-/// Whether the process runs.
+/// The state of a server process.
 #[derive(Clone, Debug)]
 pub enum Process {
+    /// Handling inputs normally.
     Running,
-    /// It stands still; what arrives waits, and so does the timer once it is due.
+    /// Stopped, as by SIGSTOP; inputs and a due cron tick are deferred.
     Paused {
         missed: Missed,
     },
-    /// It is in the middle of a call that takes time; what arrives waits.
+    /// Executing a blocking command; inputs are deferred.
     Busy(Box<Busy>),
-    /// Killed, or the machine crashed: `node` is what it was at its end.
+    /// Terminated, or its machine crashed; `node` holds the last state.
     Ended,
 }
 
-/// What a process does when the call that keeps it busy is over.
+/// The state of a process that is executing a blocking command (DEBUG SLEEP, MIGRATE).
 #[derive(Clone, Debug)]
 pub struct Busy {
+    /// The effects to perform when the command completes.
     pub left: Unfinished,
+    /// The inputs deferred while the process is busy.
     pub missed: Missed,
+    /// The time at which the command completes or times out.
     pub until: Time,
-    /// The connection on which it waits.
+    /// The connection whose input the command is waiting for, if any.
     pub awaits: Option<ConnId>,
 }
 
-/// What is left of the answer to an input.
+/// The effects of an input that were deferred because the process became busy.
 #[derive(Clone, Debug)]
 pub struct Unfinished {
+    /// The effects not yet performed, in order.
     pub rest: Vec<Caused>,
-    /// The input, and the facts noted because of it so far.
+    /// The event of the input that produced the effects.
     pub input: Option<EventId>,
+    /// For each effect already performed, its event if it recorded a fact.
     pub facts: Vec<Option<EventId>>,
 }
 
-/// What happens to a process while it stands still.
+/// The inputs deferred while a process is paused or busy.
 #[derive(Clone, Debug, Default)]
 pub struct Missed {
-    /// What has arrived, in order.
+    /// The network inputs, in order of arrival.
     pub inbox: VecDeque<Waiting>,
-    /// Whether its timer has fired, once or more.
+    /// Whether the cron timer fired at least once.
     pub tick: bool,
 }
 
-/// An input that waits for the process to go on.
+/// An input awaiting delivery to an actor, with its sender and cause.
 #[derive(Clone, Debug)]
 pub struct Waiting {
+    /// The input to deliver.
     pub input: Input,
+    /// The actor at the other end of the connection, if any.
     pub peer: Option<ActorId>,
+    /// The event that caused the input.
     pub cause: Option<EventId>,
 }
 
-/// A client, the many clients of a workload, or all programs outside.
+/// A client-side actor: one client, the workload, or all external clients.
 #[derive(Clone, Debug)]
 pub struct User {
+    /// The state machine behind this actor.
     pub who: Who,
-    /// The earliest wake-up call that is in the queue.
+    /// The earliest wake-up already scheduled for this actor.
     pub wakes_at: Option<Time>,
 }
 
+/// The kind of a client-side actor, with its state.
 #[derive(Clone, Debug)]
 pub enum Who {
+    /// A single simulated client.
     Client(Client),
+    /// The generator of background reads and writes.
     Workload(Workload),
-    /// All programs outside of the simulation: what reaches them goes into an outbox.
+    /// All external clients; their incoming traffic goes to the outbox.
     Outside,
 }
 
 impl Server {
-    /// A server whose process starts now. `name` is its port.
+    /// Creates a server with a running process. `name` is its port, and selects the timer's RNG
+    /// stream.
     pub fn new(node: Node, seed: u64, name: &str, incarnation: u32, clock_offset: i64) -> Server {
         let timer = Dice::new(seed, &format!("timer {name}"), incarnation);
         let (process, left_by) = (Process::Running, None);
         Server { node, process, incarnation, left_by, clock_offset, timer }
     }
 
-    /// What this node's own clock shows.
+    /// Returns the node's wall-clock time: `epoch` plus `now` plus its clock offset.
     pub fn clock(&self, epoch: Time, now: Time) -> Time {
         Time::from_micros((epoch.micros() + now.micros()).saturating_add_signed(self.clock_offset))
     }
@@ -119,24 +138,27 @@ impl Server {
         self.clock_offset
     }
 
+    /// Shifts the node's clock by `micros`; a negative value sets it back.
     pub fn jump(&mut self, micros: i64) {
         self.clock_offset = self.clock_offset.saturating_add(micros);
     }
 
+    /// Returns whether the process is running, as opposed to paused, busy or terminated.
     pub fn is_running(&self) -> bool {
         matches!(self.process, Process::Running)
     }
 
-    /// When the first tick comes, at most `within` from now.
+    /// Samples the delay before the first cron tick, less than `within`.
     pub fn first_tick(&mut self, within: Span) -> Span {
         Span::from_micros(self.timer.below(within.micros()))
     }
 
-    /// From here on, it ticks at other moments.
+    /// Reseeds the cron timer's RNG with `fate`.
     pub fn turn_timer(&mut self, fate: u64) {
         self.timer.turn(fate);
     }
 
+    /// Samples the delay before the next cron tick: the period plus up to 1 ms of jitter.
     pub fn next_tick(&mut self) -> Span {
         self.node.draw_period(&mut self.timer).unwrap_or(TICK)
             + Span::from_micros(self.timer.below(TICK_LATE_MAX + 1))
@@ -144,10 +166,12 @@ impl Server {
 }
 
 impl User {
+    /// Creates an actor with no wake-up scheduled.
     pub fn new(who: Who) -> User {
         User { who, wakes_at: None }
     }
 
+    /// Passes an input to the client or workload and appends its effects to `out`.
     pub fn handle(&mut self, now: Time, input: ClientInput, out: &mut Vec<ClientEffect>) {
         match &mut self.who {
             Who::Client(client) => client.handle(now, input, out),
@@ -156,7 +180,8 @@ impl User {
         }
     }
 
-    /// When to wake it, if no wake-up call is due by then.
+    /// Records and returns the next wake-up to schedule; `None` if none is needed or one is already
+    /// scheduled by then.
     pub fn new_wake(&mut self) -> Option<Time> {
         let wanted = match &self.who {
             Who::Client(client) => client.wakes_at(),
@@ -171,8 +196,8 @@ impl User {
     }
 }
 
-/// What the network brings, as a client takes it in; nobody connects to a client, and a client
-/// hears nothing but RESP.
+/// Converts a network input to a client input; `None` for inputs that only servers handle (timers,
+/// accepts, bus and replication packets).
 pub fn client_input(input: Input) -> Option<ClientInput> {
     match input {
         Input::LinkUp { conn } => Some(ClientInput::LinkUp { conn }),

@@ -1,8 +1,8 @@
-//! Following steps: what a person does to the world.
+//! Applying steps (user actions) to the world.
 //!
-//! `apply` never fails. A step that makes no sense here is refused, which is an event with a hint;
-//! a command that Redis refuses has an error as its reply. Every step is an event, and what it
-//! brings about is caused by it.
+//! `apply` never fails. An invalid step is rejected with an event that carries a hint; a command
+//! that Redis rejects gets an error reply. Every step is an event, and is the cause of the events
+//! that it triggers.
 
 use std::borrow::Cow;
 use std::net::{Ipv4Addr, SocketAddrV4};
@@ -20,21 +20,21 @@ use super::{Begun, Trace, Waits, World};
 use crate::node::{self, BrokenRule, Durable, End, Found, Kind};
 use crate::words::{ActorId, Dice, EventId, Time};
 
-/// Of a hundred commands of a workload, so many are writes.
+/// The share of writes among the workload's commands, in percent.
 const WRITES_PERCENT: u32 = 50;
 
-/// A step's hint, if it made no sense.
+/// The outcome of a step; `Err` holds the hint for a rejected one.
 type Verdict = Result<(), String>;
 
 impl World {
-    /// Does what a step says, and lets time pass for as long as it waits; the event of the step.
+    /// Applies a step and runs the simulation until the step completes. Returns the step's event.
     pub fn apply(&mut self, step: &Step, trace: &mut Trace) -> EventId {
         let begun = self.begin(step, trace);
         self.wait(&begun, Time::MAX, trace);
         begun.event
     }
 
-    /// Does what a step says, and lets no time pass.
+    /// Applies a step without advancing time. Returns its event and what it still waits for.
     pub fn begin(&mut self, step: &Step, trace: &mut Trace) -> Begun {
         let resolved = self.with_ids(step);
         let said = resolved.as_deref().unwrap_or(step);
@@ -55,7 +55,8 @@ impl World {
         Begun { event: cause, waits }
     }
 
-    /// The step with the ids that its nodes have now, or the hint that there is no such node.
+    /// Substitutes the current node IDs into a step. Fails with a hint if a node does not exist or
+    /// has no ID.
     pub fn with_ids<'a>(&self, step: &'a Step) -> Result<Cow<'a, Step>, String> {
         let id_of = |port| self.node(port).map(|node| node.id());
         step.with_ids(id_of).map_err(|port| match self.there(port) {
@@ -64,7 +65,7 @@ impl World {
         })
     }
 
-    /// What a step that was done waits for.
+    /// Returns the wait (duration, condition or reply) that completes an applied step.
     fn waits_for(&self, step: &Step) -> Waits {
         match step {
             Step::Run(span) => Waits::ForTime { limit: self.now() + *span },
@@ -199,7 +200,7 @@ impl World {
         Ok(())
     }
 
-    /// The process goes on, and catches up with what it has missed.
+    /// Resumes a paused process, which then handles its deferred inputs.
     fn resume(&mut self, port: Port, cause: EventId, trace: &mut Trace) -> Verdict {
         let actor = self.alive(port)?;
         let hint = || format!("{} is not paused: there is nothing to resume", port.number());
@@ -253,7 +254,7 @@ impl World {
         Ok(())
     }
 
-    /// Does something to the path from one node to another, and back if asked to.
+    /// Calls `act` for the path `from` to `to`, and also for the reverse path with `Way::BothWays`.
     fn each_way(
         &mut self,
         from: impl Into<Party>,
@@ -288,7 +289,8 @@ impl World {
         }
     }
 
-    /// The client of this name; those that belong to the prompts come to be when first used.
+    /// Returns the client with this name. The CLI client and the per-node clients are created on
+    /// first use.
     fn client_named(&mut self, name: &ClientName) -> Result<ActorId, String> {
         if let Some((actor, _)) = self.client(name) {
             return Ok(actor);
@@ -372,7 +374,7 @@ impl World {
         }
     }
 
-    /// The node of this port, whether it runs or not; or the hint that there is none.
+    /// Returns the actor of the node at `port`, running or not, or a hint if there is no such node.
     pub fn there(&self, port: Port) -> Result<ActorId, String> {
         self.find(port).ok_or_else(|| {
             let known: Vec<_> = self.servers().map(|(_, p, _)| p.number().to_string()).collect();
@@ -385,7 +387,8 @@ impl World {
         self.server_mut(actor).ok_or_else(|| format!("{} is not a server", port.number()))
     }
 
-    /// The node of this port, if it has a process, running or paused.
+    /// Returns the actor of the node at `port`, or a hint if it has no process. A paused process
+    /// counts.
     fn alive(&self, port: Port) -> Result<ActorId, String> {
         let actor = self.there(port)?;
         match self.network.paths().host(actor).state {
@@ -397,7 +400,7 @@ impl World {
     }
 }
 
-/// What a filter of this name looks for.
+/// Returns the network filter that drops messages of this kind.
 fn filter(kind: MessageKind) -> Filter {
     match kind {
         MessageKind::Ping => Filter::Bus(Kind::Ping),
@@ -414,7 +417,7 @@ fn filter(kind: MessageKind) -> Filter {
     }
 }
 
-/// The file as a writer leaves it that is stopped in the middle of a line.
+/// Truncates a nodes.conf in the middle of its last node line, as an interrupted write would.
 fn torn(text: &str) -> String {
     let last_node = text.lines().rev().nth(1).unwrap_or(text);
     let keep = text.len() - text.lines().last().map_or(0, |line| line.len() + 1) - last_node.len();

@@ -1,14 +1,14 @@
-//! A process that is busy: the one thread of a server is in the middle of a call.
+//! Blocking commands, which occupy a server's single thread for simulated time.
 //!
-//! The problem: commands take no time here, but one that a person asks for does: DEBUG SLEEP. The
-//! rule (Redis 7.0, `debug.c: debugCommand`): the process reads nothing, answers nothing and lets
-//! its timer wait until the call is over; its kernel goes on accepting and acknowledging. Then it
-//! answers, and catches up ([`super::turn`]). MIGRATE (`cluster.c: migrateCommand`) is such a
-//! call too, but its end is not known: the process waits for one connection, at most so long, and
-//! whatever comes there it reads at once.
+//! Commands normally take no simulated time, but DEBUG SLEEP does. As in Redis 7.0
+//! (`debug.c: debugCommand`), the process neither reads, replies nor runs its cron until the
+//! command returns, while its kernel keeps accepting and acknowledging. It then replies and handles
+//! the deferred inputs. MIGRATE (`cluster.c: migrateCommand`) also blocks, but for an unknown time:
+//! the process waits on one connection, up to a timeout, and reads input on that connection
+//! immediately.
 //!
-//! How we differ: what the node does during the rest of the call still shows the time at which the
-//! call began.
+//! Difference from Redis: during the rest of the command, the node's clock still shows the time at
+//! which the command began.
 
 use super::World;
 use super::actor::{Busy, Missed, Process, Unfinished, Waiting};
@@ -18,8 +18,8 @@ use crate::node::Input;
 use crate::words::{ActorId, ConnId, Span};
 
 impl World {
-    /// The process does nothing else for so long, but for what comes on a connection. One that
-    /// waits already waits on.
+    /// Blocks the process for `span`, except for input on the connection `awaits`. If it is already
+    /// busy, the deadline and the connection are replaced.
     pub(super) fn begin_busy(
         &mut self,
         actor: ActorId,
@@ -41,7 +41,7 @@ impl World {
         self.queue.push(until, Due::Free { actor, incarnation });
     }
 
-    /// What arrives at a busy process waits, unless it is what the process waits for.
+    /// Defers an input to a busy process, unless it arrives on the awaited connection.
     pub(super) fn put_off(&mut self, to: ActorId, waiting: Waiting, trace: &mut Trace) {
         let Some(Busy { missed, awaits, .. }) = self.busy_mut(to) else { return };
         if awaits.is_none() || *awaits != waiting.input.conn() {
@@ -50,7 +50,8 @@ impl World {
         self.hear(to, waiting, trace);
     }
 
-    /// The time of a busy process is over, unless it is busy for longer by now.
+    /// Handles the deadline of a blocking command. Does nothing if the deadline was extended or the
+    /// process restarted.
     pub(super) fn end_busy(&mut self, actor: ActorId, incarnation: u32, trace: &mut Trace) {
         let now = self.now();
         let server = self.server(actor).filter(|server| server.incarnation == incarnation);
@@ -67,7 +68,8 @@ impl World {
         }
     }
 
-    /// A process that waits hears what it waited for; then it waits on, or goes on.
+    /// Delivers the awaited input to a busy process, which then either blocks again or completes
+    /// its command.
     fn hear(&mut self, actor: ActorId, waiting: Waiting, trace: &mut Trace) {
         let now = self.now();
         if let Some(busy) = self.busy_mut(actor) {
@@ -80,7 +82,8 @@ impl World {
         }
     }
 
-    /// The call is over: its answer leaves, then the process catches up.
+    /// Completes a blocking command: performs its remaining effects, then handles the deferred
+    /// inputs.
     fn go_on(&mut self, actor: ActorId, trace: &mut Trace) {
         let Some(server) = self.server_mut(actor) else { return };
         let Process::Busy(busy) = std::mem::replace(&mut server.process, Process::Running) else {
@@ -99,12 +102,13 @@ impl World {
     }
 }
 
-/// What was heard made the process busy again: the rest of that comes before the rest of the first
-/// call. A cause is a place among the facts, so the places of both move.
+/// Prepends the effects in `left` to the pending effects of `call`, when the awaited input blocks
+/// the process again. Causes are indices into the facts, so those of both lists are adjusted.
 fn do_before(call: &mut Unfinished, left: Unfinished) {
     let Unfinished { rest: mut first, input, facts } = left;
     let known = call.facts.len();
-    // The input of the first call is a cause like a fact.
+    // The first command's input is stored among the facts, so that effects can refer to it by
+    // index.
     call.facts.push(std::mem::replace(&mut call.input, input));
     call.facts.extend(facts);
     let moved = call.facts.len() - known + first.len();

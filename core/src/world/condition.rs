@@ -1,8 +1,8 @@
-//! Conditions: what `run until` waits for, and what a goal asks for.
+//! Conditions: the predicates used by `run until` and by lesson goals.
 //!
-//! Each names whose view it is: there is no view of "the cluster". The list is closed, and every
-//! condition can be computed on a live cluster too, from the replies of ROLE, CLUSTER NODES,
-//! CLUSTER INFO and CLUSTER SLOTS at the node that is named.
+//! A condition names the node whose view it tests, since a cluster has no global view. The set is
+//! closed, and every condition can also be evaluated on a real cluster, from the named node's
+//! replies to ROLE, CLUSTER NODES, CLUSTER INFO and CLUSTER SLOTS.
 
 use std::fmt;
 
@@ -11,55 +11,58 @@ use crate::words::{Slot, TextError};
 use super::step::Port;
 use super::step::scan::Scan;
 
-/// A claim that holds or not at a moment.
+/// A predicate over the current state of the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Condition {
-    /// The node's own ROLE is master.
+    /// The node's ROLE is master.
     IsMaster(Port),
-    /// The node's own ROLE is slave (of this master).
+    /// The node's ROLE is slave; of the master `of`, if given.
     IsReplica { node: Port, of: Option<Port> },
-    /// `by` has `of` in its table of nodes, out of handshake.
+    /// `by` has `of` in its node table, with the handshake completed.
     Knows { by: Port, of: Port },
-    /// `by` has `of` with this mark in its table of nodes.
+    /// `by` has `of` in its node table with the state or role `what`.
     Sees { by: Port, of: Port, what: Opinion },
-    /// `by` believes that `owner` serves the slot.
+    /// In the view of `by`, `owner` serves the slot.
     SeesOwner { by: Port, owner: Port, slot: Slot },
-    /// Of all running nodes, asked each about itself, at most this one serves the slot.
+    /// No running node other than `owner` claims the slot for itself.
     NoOtherOwner { owner: Port, slot: Slot },
     /// `cluster_state:ok` at this node.
     ClusterOk(Port),
     /// `cluster_state:fail` at this node.
     ClusterFail(Port),
-    /// The replica's own ROLE says that its link to this master is connected.
+    /// The replica's ROLE shows a connected link to this master.
     Linked { replica: Port, master: Port },
-    /// All live nodes agree on who is master, who replicates whom, who serves which slot, and who
-    /// is failed.
+    /// All running nodes agree on roles, replication topology, slot ownership and FAIL flags.
     Settled,
 }
 
-/// What one node believes of another.
+/// The failure state or role of a node in another node's view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Opinion {
     /// Neither PFAIL nor FAIL.
     Ok,
-    /// PFAIL: the believer itself cannot reach it. Not held any more once it is FAIL.
+    /// PFAIL: unreachable from the observing node. No longer true once the flag becomes FAIL.
     Pfail,
     /// FAIL: a majority of masters could not reach it.
     Fail,
+    /// Flagged as a master.
     Master,
+    /// Flagged as a replica.
     Replica,
-    /// SDOWN: a Sentinel cannot reach it. This is still so when it is ODOWN.
+    /// SDOWN: unreachable from the observing Sentinel. Also true under ODOWN.
     Sdown,
     /// ODOWN: a quorum of Sentinels cannot reach it.
     Odown,
 }
 
-/// One form of a condition, for help and documents.
+/// The syntax of one kind of condition, for help and documentation.
 #[derive(Clone, Copy, Debug)]
 pub struct Form {
+    /// The syntax, with `PORT` and `SLOT` as variables.
     pub usage: &'static str,
-    /// A condition that is read and printed as it stands.
+    /// An example that parses and prints back unchanged.
     pub example: &'static str,
+    /// A short note on where the condition is read from.
     pub about: &'static str,
 }
 
@@ -67,7 +70,7 @@ const fn form(usage: &'static str, example: &'static str, about: &'static str) -
     Form { usage, example, about }
 }
 
-/// All forms, in the order of the help.
+/// The syntax of all conditions, in help order.
 pub const FORMS: &[Form] = &[
     form("PORT is master", "7004 is master", "its own ROLE"),
     form("PORT is replica [of PORT]", "7001 is replica of 7004", "its own ROLE"),
@@ -99,13 +102,13 @@ const OPINIONS: &[(&str, Opinion)] = &[
     ("odown", Opinion::Odown),
 ];
 
-/// A condition of one node.
+/// The constructor of a condition on a single node.
 type OfNode = fn(Port) -> Condition;
 
 const CLUSTER_STATES: &[(&str, OfNode)] =
     &[("ok", Condition::ClusterOk), ("fail", Condition::ClusterFail)];
 
-/// What follows the name of the node: one row for each word.
+/// The parser for the rest of a condition, after the node's port and the keyword.
 type Read = fn(Port, &mut Scan) -> Result<Condition, TextError>;
 
 const PREDICATES: &[(&str, Read)] = &[
@@ -124,7 +127,7 @@ const PREDICATES: &[(&str, Read)] = &[
 ];
 
 impl Condition {
-    /// Reads a condition that is the whole text.
+    /// Parses a condition, which must span the whole text.
     pub fn parse(text: &str) -> Result<Condition, TextError> {
         let mut scan = Scan::new(text, "a condition, as in: 7000 sees 7001 fail")?;
         let condition = Condition::read(&mut scan)?;
@@ -132,7 +135,7 @@ impl Condition {
         Ok(condition)
     }
 
-    /// Reads a condition and leaves what follows it.
+    /// Parses a condition and leaves the remaining input in `scan`.
     pub(in crate::world) fn read(scan: &mut Scan) -> Result<Condition, TextError> {
         if scan.eat("settled") {
             return Ok(Condition::Settled);
@@ -148,7 +151,7 @@ impl Condition {
         read(node, scan)
     }
 
-    /// The nodes that the condition names.
+    /// Returns the ports of the nodes that the condition names.
     pub fn ports(&self) -> Vec<Port> {
         match *self {
             Condition::IsMaster(node)

@@ -1,9 +1,8 @@
-//! An event: something that happened, when, to whom, and because of what.
+//! Events: the timestamped, causally linked records of a run.
 //!
-//! Ids are counted per owner whether or not anybody records them, so that a replay gives every
-//! event the name that it had. A cause is an earlier event; a fact without one was noticed by a
-//! timer. Events are many, so they are small: what is large or rare lies in a box, and of a message
-//! there is a summary.
+//! Event IDs are counted per owner whether or not the event is recorded, so a replay assigns the
+//! same IDs. A cause is an earlier event; a fact without a cause was triggered by a timer. Events
+//! are numerous and therefore small: large or rare payloads are boxed, and messages are summarised.
 
 use serde::{Deserialize, Serialize};
 
@@ -13,165 +12,203 @@ use super::step::Step;
 use crate::node::{Body, Fact, Kind, Message, Packet, Part, Service};
 use crate::words::{ActorId, ConnId, EventId, NodeId, Time};
 
-/// Something that happened.
+/// One record in a trace: what happened, when, and its cause.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Event {
+    /// The owning actor and its sequence number for this event.
     pub id: EventId,
-    /// The world's time.
+    /// The simulated time of the event.
     pub at: Time,
+    /// The event that caused this one, if any.
     pub cause: Option<EventId>,
-    /// Of an arrival: whether the receiver noted anything that is not a "no".
+    /// For an arrival: whether the receiver recorded a fact other than a rejection or a mere log
+    /// line.
     pub changed: bool,
+    /// The type and payload of the event.
     pub kind: EventKind,
 }
 
+/// The type and payload of an event.
 #[derive(Clone, Debug, PartialEq)]
 pub enum EventKind {
-    /// What the person did.
+    /// A step was applied.
     Step(Box<Step>),
-    /// What the person did made no sense here; the hint says what would.
+    /// A step was rejected; the text is a hint for the user.
     Refused(Box<str>),
+    /// A process or its machine changed state.
     Life(Life),
+    /// The owner began to open a connection.
     Connecting {
         conn: ConnId,
         to: Option<ActorId>,
         service: Service,
     },
+    /// The owner accepted a connection.
     Accepted {
         conn: ConnId,
         from: Option<ActorId>,
         service: Service,
     },
+    /// An outgoing connection was established.
     LinkUp {
         conn: ConnId,
         to: Option<ActorId>,
     },
+    /// An outgoing connection attempt failed.
     LinkRefused {
         conn: ConnId,
     },
-    /// The other side has closed or reset the connection.
+    /// The peer closed or reset the connection.
     LinkClosed {
         conn: ConnId,
         by: Option<ActorId>,
     },
-    /// The owner of the event has closed it.
+    /// The owner closed the connection.
     Closed {
         conn: ConnId,
         to: Option<ActorId>,
     },
+    /// The owner sent a packet.
     Sent {
         conn: ConnId,
         to: Option<ActorId>,
         what: What,
     },
+    /// The owner received a packet.
     Received {
         conn: ConnId,
         from: Option<ActorId>,
         what: What,
     },
-    /// On the way; an event of the network.
+    /// The network lost a segment in transit.
     Lost {
         from: ActorId,
         to: ActorId,
         what: What,
         why: Loss,
     },
-    /// At the sender, for a while; an event of the network.
+    /// The network is holding a segment back at its sender.
     Held {
         from: ActorId,
         to: ActorId,
         what: What,
         why: Hold,
     },
+    /// A node recorded a fact.
     Fact(Box<Fact>),
+    /// A client recorded a note.
     Client(Box<ClientNote>),
-    /// What Redis permits and nobody wants; an event of the world.
+    /// The checker found a hazard: behaviour that Redis permits but that harms applications.
     Hazard(Box<Hazard>),
 }
 
-/// What became of a process, or its machine.
+/// A state change of a process or its machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Life {
+    /// The process started.
     Started,
-    /// Its nodes.conf could not be read.
+    /// The process failed to start because its nodes.conf could not be parsed.
     Failed,
-    /// It ended of its own accord.
+    /// The process exited by itself.
     Exited,
+    /// The process was killed; its machine stays up.
     Killed,
+    /// The machine crashed.
     Crashed,
+    /// The process was paused.
     Paused,
+    /// The paused process was resumed.
     Resumed,
 }
 
-/// A packet in short.
+/// A summary of a packet, as stored in the trace.
 #[derive(Clone, Debug, PartialEq)]
 pub enum What {
-    /// A message without a subject; the epoch is the sender's current one.
+    /// A bus message without a subject node; `epoch` is the sender's current epoch.
     Bus { kind: Kind, epoch: u32 },
-    /// A message about a third node; the epoch is that of the news.
+    /// A FAIL or UPDATE message, which has a subject node.
     News(Box<News>),
-    /// Part of the replication stream: its name, and the offset it speaks of.
+    /// A replication message: its type and the offset it carries (0 if none).
     Replication { part: ReplicationPart, offset: u64 },
-    /// This many bytes between a client and a server.
+    /// RESP traffic between a client and a server, with its size.
     Client { bytes: u32 },
-    /// The end of the stream.
+    /// A TCP FIN.
     End,
 }
 
+/// A summary of a FAIL or UPDATE bus message.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct News {
+    /// The message type.
     pub kind: Kind,
+    /// The node that the message is about.
     pub about: NodeId,
+    /// The sender's current epoch for FAIL; the subject's config epoch for UPDATE.
     pub epoch: u64,
 }
 
-/// The kinds of [`Part`].
+/// The type of a replication message ([`Part`]).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ReplicationPart {
+    /// The replica's PING during the handshake.
     Ping,
+    /// The reply to the handshake's PING.
     Pong,
+    /// AUTH with `masterauth`.
     Auth,
+    /// An authentication error from the master.
     Denied,
+    /// The master is itself a replica and currently has no replication stream to serve.
     NoStream,
+    /// REPLCONF listening-port.
     Port,
+    /// REPLCONF capa.
     Capa,
+    /// The OK reply to a handshake command.
     Ok,
+    /// A keepalive newline to a replica that is waiting for its snapshot.
     Newline,
+    /// PSYNC, with or without FAILOVER.
     Psync,
+    /// The `+FULLRESYNC` reply to PSYNC.
     FullResync,
+    /// The RDB snapshot of a full resynchronization.
     Snapshot,
+    /// The `+CONTINUE` reply to PSYNC.
     Continue,
+    /// Commands of the replication stream.
     Command,
+    /// REPLCONF ACK.
     Ack,
 }
 
-/// Why a segment did not arrive.
+/// The reason a segment was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Loss {
-    /// It will be sent again.
+    /// The path is cut; the segment will be retransmitted.
     Cut,
-    /// It will be sent again.
+    /// A machine is down; the segment will be retransmitted.
     MachineDown,
-    /// A filter took this one message out; it is gone.
+    /// A message filter dropped it; there is no retransmission.
     Filtered,
 }
 
-/// Why a segment waits at its sender.
+/// The reason a segment is held back at its sender.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Hold {
-    /// An earlier small segment is not acknowledged yet.
+    /// Nagle's algorithm: an earlier small segment is still unacknowledged.
     Nagle,
-    /// An earlier segment is being sent again.
+    /// An earlier segment is being retransmitted.
     Retransmission,
 }
 
 impl EventKind {
-    /// Whether this is traffic, which only a full trace keeps.
+    /// Returns whether this is packet traffic, which only a full trace records.
     pub fn is_traffic(&self) -> bool {
         matches!(self, EventKind::Sent { .. } | EventKind::Received { .. } | EventKind::Held { .. })
     }
 
-    /// How many bytes lie outside of the event itself, roughly.
+    /// Estimates the heap memory owned by the event, in bytes.
     pub fn heap_bytes(&self) -> usize {
         match self {
             EventKind::Step(_) => size_of::<Step>(),
@@ -204,6 +241,7 @@ impl EventKind {
 }
 
 impl What {
+    /// Summarises a packet.
     pub fn of(packet: &Packet) -> What {
         match packet {
             Packet::Bus(message) => What::of_bus(message),

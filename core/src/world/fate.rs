@@ -1,7 +1,7 @@
-//! Another fate from here on: the same world, in which chance falls out differently.
+//! Reseeding a world, so that its future differs while its past is unchanged.
 //!
-//! Everything that has happened stays as it is. Whoever draws next, a timer, a path or a client,
-//! draws something else.
+//! The RNGs of nodes, timers, network paths and the workload all produce different samples from
+//! then on.
 
 use std::sync::Arc;
 
@@ -9,7 +9,8 @@ use super::World;
 use super::actor::{Actor, Who};
 
 impl World {
-    /// Chooses one of as many fates as there are numbers.
+    /// Mixes `fate` into every RNG of the world. Each value selects a different, reproducible
+    /// future.
     pub fn change_fate(&mut self, fate: u64) {
         for actor in &mut self.actors {
             match Arc::make_mut(actor) {

@@ -1,20 +1,20 @@
-//! How far a cluster is while it forms.
+//! Progress reporting while a cluster forms.
 //!
-//! The problem: hundreds of nodes take seconds to find each other, and a person who waits for them
-//! wants to know how far they are. The idea: a program names one function, once, and the function
-//! is called while nodes join. It gets plain numbers and returns nothing, so no run depends on it.
+//! A cluster of hundreds of nodes takes seconds to form. The host program can register one global
+//! callback, which is called as nodes join. It receives plain numbers and returns nothing, so it
+//! cannot affect a run.
 
 use std::fmt;
 use std::sync::OnceLock;
 
-/// What a cluster is doing that is being made.
+/// The progress of cluster formation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Forming {
-    /// Each node knows so many of all nodes, on average.
+    /// Each node knows `known` of the `nodes` nodes, on average.
     Joining { known: u16, nodes: u16 },
-    /// All nodes know each other. They learn who serves which slot, and the replicas connect.
+    /// All nodes know each other; slot ownership is propagating and replicas are connecting.
     Settling { nodes: u16 },
-    /// The cluster has formed, or it never will.
+    /// Formation has ended, successfully or not.
     Over,
 }
 
@@ -34,7 +34,7 @@ impl fmt::Display for Forming {
 
 static LISTENER: OnceLock<fn(Forming)> = OnceLock::new();
 
-/// Tells this function of every cluster that forms from now on. Only the first call counts.
+/// Registers the process-wide progress callback. Only the first call has an effect.
 pub fn listen(listener: fn(Forming)) {
     LISTENER.get_or_init(|| listener);
 }

@@ -1,19 +1,20 @@
-//! Heirs: the nodes that own a slot, or could come to own it.
+//! Owner candidates: the nodes that own a slot or could come to own it.
 //!
-//! The problem: keys move, masters fail and replicas take over; at any moment several nodes may
-//! have a key, and some of these copies will be thrown away. The idea: the world sees what every
-//! node claims, so it can say whose copy counts.
+//! Keys migrate, masters fail and replicas are promoted, so several nodes may hold a key at once,
+//! and some of these copies will be discarded. The world sees every node's claims, so it can
+//! determine which copies may survive.
 //!
-//! The rule (Redis 7.0, `cluster.c: clusterUpdateSlotsConfigWith,
-//! clusterHandleConfigEpochCollision, clusterCommand`). These nodes are heirs of a slot:
-//! 1. Its owner: of all masters that claim it, the one with the greatest config epoch, and of
-//!    equals the one with the smaller id.
-//! 2. A master that does not claim it. It keeps the keys that it has, and CLUSTER SETSLOT NODE can
-//!    give it the slot: this is how a slot moves.
-//! 3. A replica of an heir, since it may be promoted.
+//! Following Redis 7.0 (`cluster.c: clusterUpdateSlotsConfigWith,
+//! clusterHandleConfigEpochCollision, clusterCommand`), the candidates for a slot are:
+//! 1. Its owner: the claiming master with the greatest config epoch; on a tie, the one with the
+//!    smaller node ID.
+//! 2. A master that does not claim it. Such a master keeps its keys, and CLUSTER SETSLOT NODE can
+//!    assign it the slot, as in a migration.
+//! 3. A replica of a candidate, since it may be promoted.
 //!
-//! The others will lose their copy: a master whose claim is outdated deletes the keys, and a master
-//! that has no slot left follows the node that took them. So do the replicas of both.
+//! All other nodes will lose their copy: a master with an outdated claim deletes the keys, and a
+//! master left without slots becomes a replica of the node that took them. Their replicas do the
+//! same.
 
 use super::World;
 use super::client::{Endpoint, KeyNumber};
@@ -23,21 +24,29 @@ use crate::data::Keyspace;
 use crate::node::Node;
 use crate::words::{ActorId, NodeId, Slot, SlotSet};
 
-/// A node: what it believes to be, what it claims, and what it has.
+/// A read-only view of a node: its role, slot claims and keyspace.
 #[derive(Clone, Copy, Debug)]
 pub struct Member<'a> {
+    /// The node's actor.
     pub actor: ActorId,
+    /// The address at which the node accepts clients.
     pub addr: Endpoint,
+    /// The node's cluster ID.
     pub id: NodeId,
+    /// Whether the node considers itself a master.
     pub is_master: bool,
-    /// The node that it replicates.
+    /// The node's master, if it is a replica.
     pub master: Option<NodeId>,
+    /// The node's config epoch.
     pub config_epoch: u64,
+    /// The slots that the node claims.
     pub slots: &'a SlotSet,
+    /// The node's keyspace.
     pub keyspace: &'a Keyspace,
 }
 
 impl<'a> Member<'a> {
+    /// Creates the view of `node`.
     pub fn of(actor: ActorId, addr: Endpoint, node: &'a Node) -> Member<'a> {
         Member {
             actor,
@@ -51,23 +60,23 @@ impl<'a> Member<'a> {
         }
     }
 
-    /// The value that it has for a key of the workload.
+    /// Returns the node's stored value for a workload key, if it has one.
     pub fn value(&self, key: KeyNumber) -> Option<u64> {
         read_value(self.keyspace.get_stored(&key_name(key))?.text()?)
     }
 
-    /// How much its claim to a slot counts.
+    /// The precedence of the node's slot claims: the higher config epoch wins, then the smaller ID.
     fn weight(&self) -> (u64, std::cmp::Reverse<NodeId>) {
         (self.config_epoch, std::cmp::Reverse(self.id))
     }
 }
 
-/// All nodes, running or not.
+/// The views of all nodes, running or not.
 #[derive(Clone, Debug)]
 pub struct Members<'a>(pub Vec<Member<'a>>);
 
 impl World {
-    /// All nodes, with what they claim and have.
+    /// Returns the role, slot claims and keyspace of every node.
     pub fn members(&self) -> Members<'_> {
         let servers = self.servers().map(|(actor, port, server)| {
             let addr = Endpoint::new(std::net::Ipv4Addr::LOCALHOST, port.number());
@@ -78,28 +87,31 @@ impl World {
 }
 
 impl<'a> Members<'a> {
+    /// Returns the view of the node `actor`.
     pub fn find(&self, actor: ActorId) -> Option<&Member<'a>> {
         self.0.iter().find(|member| member.actor == actor)
     }
 
-    /// The masters that claim a slot.
+    /// Returns the masters that claim a slot.
     fn claimants(&self, slot: Slot) -> impl Iterator<Item = &Member<'a>> {
         self.0.iter().filter(move |member| member.is_master && member.slots.contains(slot))
     }
 
-    /// Rule 1.
+    /// Returns the slot's owner: the claiming master with the greatest config epoch, then the
+    /// smallest ID (rule 1).
     pub fn owner(&self, slot: Slot) -> Option<&Member<'a>> {
         self.claimants(slot).max_by_key(|member| member.weight())
     }
 
-    /// The master that owned a slot before its owner: it has the next best claim.
+    /// Returns the slot's previous owner: the master with the second-best claim.
     pub fn past_owner(&self, slot: Slot) -> Option<&Member<'a>> {
         let owner = self.owner(slot)?.actor;
         let others = self.claimants(slot).filter(|member| member.actor != owner);
         others.max_by_key(|member| member.weight())
     }
 
-    /// The master whose place a new one has taken.
+    /// Returns the master that `actor` has replaced: the one with the best claim to any of its
+    /// slots.
     pub fn predecessor(&self, actor: ActorId) -> Option<&Member<'a>> {
         let slots = self.find(actor)?.slots;
         let others = self.0.iter().filter(|member| member.actor != actor && member.is_master);
@@ -107,7 +119,8 @@ impl<'a> Members<'a> {
         others.filter(shares).max_by_key(|member| member.weight())
     }
 
-    /// Whether a node's copy of the keys in a slot counts.
+    /// Returns whether the node is an owner candidate for the slot, so that its copy of the keys
+    /// may survive.
     pub fn is_heir(&self, member: &Member, slot: Slot) -> bool {
         if member.is_master {
             return self.is_heir_as_master(member, slot);
@@ -116,7 +129,7 @@ impl<'a> Members<'a> {
         master.is_none_or(|master| !master.is_master || self.is_heir_as_master(master, slot))
     }
 
-    /// Rules 1 and 2.
+    /// Returns whether a master is an owner candidate for the slot (rules 1 and 2).
     fn is_heir_as_master(&self, member: &Member, slot: Slot) -> bool {
         match member.slots.contains(slot) {
             true => self.owner(slot).is_some_and(|owner| owner.actor == member.actor),
@@ -124,7 +137,7 @@ impl<'a> Members<'a> {
         }
     }
 
-    /// Whether others have taken all slots of a master.
+    /// Returns whether other masters own all the slots that this master claims.
     fn is_succeeded(&self, member: &Member) -> bool {
         let is_taken = |slot| self.owner(slot).is_some_and(|owner| owner.actor != member.actor);
         !member.slots.is_empty() && member.slots.iter().all(is_taken)

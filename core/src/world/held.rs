@@ -1,8 +1,8 @@
-//! What programs outside have sent and no node has used yet.
+//! Backpressure for external clients: input that no node has consumed yet.
 //!
-//! A program outside can send without end: to a node that stands still, over a path that is cut, or
-//! a call that never becomes whole. Whoever has the sockets asks here how much of it lies in the
-//! world, and stops reading in time.
+//! An external client can send without limit to a paused node, over a cut path, or within a command
+//! that never completes. The owner of the real sockets queries this backlog and stops reading in
+//! time.
 
 use super::World;
 use super::actor::Process;
@@ -10,17 +10,17 @@ use super::pipe::{Load, Segment};
 use crate::node::{Input, Packet};
 use crate::words::ConnId;
 
-/// What was sent on one connection and not used, in bytes.
+/// The unconsumed input of one external connection, in bytes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Held {
-    /// On its way, or waiting for a process that stands still.
+    /// Bytes in flight, or buffered for a paused or busy process.
     pub under_way: u64,
-    /// At the node, as a part of a call that is not whole.
+    /// Bytes in the node's query buffer that do not yet form a complete command.
     pub unused: u64,
 }
 
 impl World {
-    /// What a program outside has sent on this connection and no node has used.
+    /// Returns the bytes sent on an external connection that the node has not consumed.
     pub fn held_of_outside(&self, conn: ConnId) -> Held {
         let ends = self.outside().and_then(|outside| self.network.ends_of(outside, conn));
         let Some((near, far)) = ends else { return Held::default() };

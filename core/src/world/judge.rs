@@ -1,8 +1,7 @@
-//! Whether a condition holds.
+//! Evaluation of conditions against the simulated world.
 //!
-//! Each condition names whose view it is, and is read from what that node believes, as its ROLE,
-//! CLUSTER NODES, CLUSTER INFO and CLUSTER SLOTS would tell. A node that does not run holds no
-//! view.
+//! A condition is evaluated on the view of the node that it names, as ROLE, CLUSTER NODES, CLUSTER
+//! INFO and CLUSTER SLOTS would report it. A node that is not running has no view.
 
 use super::World;
 use super::condition::{Condition, Opinion as Claim};
@@ -12,7 +11,7 @@ use crate::node::{Belief, Health, Node, Opinion, Role};
 use crate::words::NodeId;
 
 impl World {
-    /// Whether the condition holds now. One that names a node which is not there does not.
+    /// Returns whether the condition holds now; false if it names a node that does not exist.
     pub fn holds(&self, condition: &Condition) -> bool {
         self.judge(condition).unwrap_or(false)
     }
@@ -61,8 +60,8 @@ impl World {
         self.running(by)?.belief_about(self.id_of(of)?)
     }
 
-    /// Whether all running nodes agree on who is master, who replicates whom, who serves which
-    /// slot, and who has failed.
+    /// Returns whether all running nodes agree on roles, replication topology, slot ownership and
+    /// FAIL flags.
     fn is_settled(&self) -> bool {
         let mut views = self.servers().filter(|(_, _, server)| server.is_running());
         if self.setup.sentinels > 0 {
@@ -90,7 +89,7 @@ fn sees(belief: &Belief<'_>, what: Claim) -> bool {
     }
 }
 
-/// All that a node believes, in the order of ids.
+/// Returns a node's view of all known nodes, sorted by node ID.
 fn view(node: &Node) -> Vec<Belief<'_>> {
     let mut beliefs: Vec<_> = node.beliefs().collect();
     beliefs.sort_unstable_by_key(|belief| belief.id);

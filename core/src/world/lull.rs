@@ -1,22 +1,22 @@
-//! A lull: time in which nothing but heartbeats passes between the nodes.
+//! Fast-forward: cheap simulation of periods in which the cluster bus carries only heartbeats.
 //!
-//! The problem: a hundred nodes with a node-timeout of two seconds exchange 19,000 heartbeats a
-//! second, and nearly none of them changes anything but a few times in two tables. The idea: while
-//! all nodes are calm (`node::calm`) and the weather is good, the world keeps these times for them,
-//! in arrays, and exchanges their heartbeats itself. Everything else goes its usual way: timers
-//! fire, replicas acknowledge, keys expire.
+//! A hundred nodes with a node timeout of two seconds exchange 19,000 heartbeats a second, and
+//! almost all of them change only a few timestamps in two node tables. While all nodes are
+//! quiescent and the network is fault-free, the world keeps these timestamps in arrays and
+//! simulates the heartbeats itself. Everything else runs normally: timers fire, replicas
+//! acknowledge, keys expire.
 //!
-//! It is the same run. Each heartbeat is sent at the same moment, to the same node, with the same
-//! draws, counts as the same events and goes into the digest in the same order, as if the nodes had
-//! exchanged it; and when the lull is over, each node, connection and path is as it would have
-//! been. A run with a full trace, which keeps every message, has no lulls: so whoever compares runs
-//! at all levels of trace compares these two ways.
+//! The run is identical. Each heartbeat is sent at the same time, to the same node, with the same
+//! RNG samples, consumes the same event IDs and enters the digest in the same order as if the nodes
+//! had exchanged it. Afterwards every node, connection and path is in the state it would have
+//! reached. A full trace records every message and disables fast-forward, so comparing runs across
+//! trace levels compares the two implementations.
 //!
-//! What makes it fast is what need not be done: a header without news is not read, and whom a
-//! message tells of is drawn only if its receiver could learn anything from its sender.
+//! The speed comes from skipped work: an unchanged header is not processed, and gossip entries are
+//! sampled only if the receiver could learn something from the sender.
 //!
-//! A lull ends before anything else is due: a step, a client, whatever waits in the queue. What is
-//! still under way then was written in full by its sender (`handover`).
+//! Fast-forward ends before anything else is due: a step, a client, or any other queue entry.
+//! Heartbeats still in flight then are built in full by their senders.
 
 mod flights;
 mod handover;
@@ -38,26 +38,26 @@ use crate::node::{
 };
 use crate::words::{ActorId, ConnId, Dice, EventId, Span, Time};
 
-/// What the world keeps for the nodes meanwhile. Nodes go by their places among the members, times
-/// by the microseconds since the lull began.
+/// The heartbeat state held on behalf of the nodes during a fast-forward. Nodes are identified by
+/// their index in `members`, and times are microseconds since its start.
 struct Lull {
     members: Vec<Member>,
     records: Vec<Record>,
-    /// The place of each actor.
+    /// The index in `members` of each actor.
     places: Vec<u16>,
-    /// Whom each member knows, in the order of its own table, row by row.
+    /// For each node, the indices of its peers in node table order; a row-major matrix.
     order: Vec<u16>,
-    /// Who shares a stream of writes with whom, row by row. It takes the same path as their
-    /// heartbeats, so the dice of these paths stay with the network.
+    /// Which pairs have a replication link; a row-major matrix. Replication shares the path with
+    /// their heartbeats, so the RNGs of these paths stay in the network.
     kin: Vec<bool>,
-    /// What each member holds of each one, row by row.
+    /// The state of each ordered pair of nodes; a row-major matrix.
     ties: Vec<Tie>,
     links: Vec<Link>,
     tables: Tables,
     flights: Flights,
-    /// What will be under way at the end, written in full.
+    /// Heartbeats that will still be in flight at the end, as full messages.
     late: Vec<Late>,
-    /// Room for the pings of one tick, with their delays.
+    /// Scratch buffer for the pings of one tick: peer index and delay.
     due: Vec<(usize, u16)>,
     begins: Time,
     ends: Time,
@@ -65,57 +65,57 @@ struct Lull {
     jitter_us: u16,
 }
 
-/// What each heartbeat of a member touches: a line of the processor's cache.
+/// The per-node state that every heartbeat touches; fits in one cache line.
 #[repr(align(64))]
 struct Member {
     actor: ActorId,
-    /// The number of its last header, and the word that stands for it in a digest.
+    /// The index of the node's latest header in `Record::headers`; `seal` is that header's hash.
     header: u16,
     seal: u64,
     dice: Dice,
     exchanged: Exchanged,
-    /// When it last received anything.
+    /// The time at which the node last received a heartbeat.
     heard_us: u32,
 }
 
-/// What else is to be known of a member.
+/// The rarely accessed per-node state.
 struct Record {
-    /// All that it has said of itself since the lull began.
+    /// Every distinct bus header of the node since the fast-forward began.
     headers: Vec<Arc<Header>>,
-    /// The rows of its table, in their order.
+    /// The entries of the node's peer table, in order.
     rows: Vec<PeerIdx>,
 }
 
-/// Whether a member has said the same before.
+/// Whether a node's bus header is the previous one or a new one.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Shown {
     Before,
     New,
 }
 
-/// What one member holds of another one. There are many of them, so they are small.
+/// The heartbeat state of one ordered pair of nodes. Kept small, since there is one for every pair.
 #[derive(Clone)]
 struct Tie {
-    /// The dice of the path to the other one.
+    /// The RNG of the network path to the peer.
     path: Dice,
-    /// The last ping and the last pong that went to the other one.
+    /// The last ping sent to the peer; `answered` is the last pong.
     asked: Sent,
     answered: Sent,
 }
 
-/// The link that one member has opened to another one, and the other's name for it.
+/// The connection IDs of an outbound bus link, at the opener and at the acceptor.
 #[derive(Clone, Copy)]
 struct Link {
     opened: ConnId,
     accepted: ConnId,
 }
 
-/// A heartbeat that has left; its delay is 0 if there was none.
+/// The timing of a sent heartbeat; a delay of 0 means that none was sent.
 #[derive(Clone, Copy, Default)]
 struct Sent {
     sent_us: u32,
     delay_us: u16,
-    /// Which of its sender's headers it has.
+    /// The index of its header among the sender's headers.
     header: u16,
 }
 
@@ -125,8 +125,8 @@ impl Sent {
     }
 }
 
-/// A heartbeat that arrives after the end. A tie remembers the last that has left; what the other
-/// one has heard by the end is the one `before` it.
+/// A heartbeat that arrives after the fast-forward ends. The pair state holds only the last
+/// heartbeat sent, so `before` keeps the last one that arrived.
 struct Late {
     from: u16,
     to: u16,
@@ -136,21 +136,22 @@ struct Late {
     message: Shared,
 }
 
-/// What a world remembers of its lulls. Nothing follows from it.
+/// Fast-forward statistics and back-off state. They do not affect the run.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Lulls {
-    /// Before this time nobody looks for one.
+    /// No fast-forward is attempted before this time.
     restless_until: Time,
     passed: Span,
 }
 
 impl World {
-    /// How much of the world's time has passed in lulls.
+    /// The total simulated time that was fast-forwarded.
     pub fn time_in_lulls(&self) -> Span {
         self.lulls.passed
     }
 
-    /// Lets time pass up to `until`, or as long as there is a lull; whether any has passed.
+    /// Fast-forwards up to `until` or the end of the quiescent period. Returns false if
+    /// fast-forward is not possible.
     pub(super) fn pass_lull(&mut self, until: Time, trace: &mut Trace) -> bool {
         if trace.keeps_traffic() || self.now() < self.lulls.restless_until {
             return false;
@@ -181,7 +182,8 @@ impl Lull {
         }
     }
 
-    /// The timer of a node fires: it keeps its own house, and its peers are pinged for it.
+    /// Handles a node's cron tick: the node runs its own cron, and its pings are sent on its
+    /// behalf.
     fn tick(&mut self, actor: ActorId, incarnation: u32, world: &mut World, trace: &mut Trace) {
         let (now, at) = (world.now(), self.place_of(actor));
         let Some(server) = world.server_mut(actor).filter(|it| it.incarnation == incarnation)
@@ -206,7 +208,7 @@ impl Lull {
         self.ping_for(at, pings_one, old_ms, world);
     }
 
-    /// Something of the stream of writes passes, which its receiver sees to itself.
+    /// Dispatches a network event of a replication link, which the node handles normally.
     fn let_pass(&mut self, due: NetDue, world: &mut World, trace: &mut Trace) {
         let actor = world.network.acts_on(due).filter(|&actor| world.server(actor).is_some());
         let Some(at) = actor.map(|actor| self.place_of(actor)) else {
@@ -219,7 +221,8 @@ impl Lull {
         self.swap_dice(at, world);
     }
 
-    /// A member gets its dice to do something by itself, or gives them back.
+    /// Swaps a node's RNG with the one held here: called before and after the node runs its own
+    /// code.
     fn swap_dice(&mut self, at: usize, world: &mut World) {
         let node = self.node_mut(at, world);
         std::mem::swap(node.dice_mut(), &mut self.members[at].dice);
@@ -229,7 +232,8 @@ impl Lull {
         &mut world.server_mut(self.members[at].actor).expect("members are servers").node
     }
 
-    /// A member says this of itself from now on.
+    /// Records a node's current bus header. Panics if it changed in anything but the replication
+    /// offset.
     fn show(&mut self, at: usize, header: Arc<Header>) -> Shown {
         let headers = &mut self.records[at].headers;
         let last = headers.last().expect("everybody has a header");
@@ -243,7 +247,8 @@ impl Lull {
         Shown::New
     }
 
-    /// Rules 2 and 3 of a tick: a random peer is pinged, and all that were not heard for long.
+    /// Sends the pings of `clusterCron` (rules 2 and 3 of a tick): to one random peer, and to all
+    /// whose last pong is too old.
     fn ping_for(&mut self, at: usize, pings_one: bool, old_ms: u64, world: &mut World) {
         let now_us = self.micros(world.now());
         let count = self.members.len();
@@ -263,7 +268,7 @@ impl Lull {
         if !self.tables.has_older(at, old_ms) {
             return;
         }
-        // First all draws: while one tie comes from memory, so do the next ones.
+        // Sample all delays first, so that the cache misses on the pair states overlap.
         let mut due = std::mem::take(&mut self.due);
         for place in 1..count {
             let peer = peer_at(&self.order, place);
@@ -351,7 +356,7 @@ impl Lull {
         self.flights.add(heartbeat, (now_us, passed.there_us()), sequence);
     }
 
-    /// Microseconds since the lull began.
+    /// Converts a time to microseconds since the fast-forward began.
     fn micros(&self, time: Time) -> u32 {
         time.since(self.begins).micros() as u32
     }

@@ -1,16 +1,15 @@
-//! The universe: what one may ask of it, and what then happens.
+//! The deterministic discrete-event simulator.
 //!
-//! A [`World`] is the present: the actors, the network between them, and the queue of what is due.
-//! `step_once` takes the next entry out of the queue and lets it happen; `apply` does what a person
-//! asks. Whatever happens is an event, and goes into the [`Trace`] that the caller hands in.
+//! A [`World`] is the current state of a simulation: the actors, the network between them, and the
+//! event queue. `step_once` dispatches the next queue entry; `apply` executes a user's step.
+//! Everything that happens is an event, recorded in the [`Trace`] that the caller passes in.
 //!
-//! A world is a value. Its clone is cheap, since actors and connections are shared until one of the
-//! two worlds changes them; going back is running again from an earlier clone.
+//! A world is a value. Cloning is cheap because actors and connections are copy-on-write; rewinding
+//! means replaying from an earlier clone.
 //!
-//! This file holds the present and hands it out; `run` lets time pass, and `lull` lets it pass
-//! quickly; `perform` does what actors answer, `apply` follows steps and `wait` lets them wait,
-//! `judge` says whether a condition holds, `watch` looks for broken invariants and for hazards,
-//! `outside` is the door for real programs, `session` remembers and goes back.
+//! A world also evaluates conditions, checks invariants and hazards, fast-forwards quiescent
+//! periods, and accepts connections from external clients. A `Session` adds history, rewinding and
+//! branches.
 
 pub mod actor;
 mod apply;
@@ -64,49 +63,52 @@ pub use workload::Workload;
 use crate::node::Node;
 use crate::words::{ActorId, Digest, EventId, NodeId, Span, Time};
 
-/// The present.
+/// The state of a simulation at one instant: actors, network and event queue.
 #[derive(Clone, Debug)]
 pub struct World {
+    /// The setup from which the world was created.
     setup: Arc<Setup>,
     queue: Queue,
+    /// The simulated network.
     network: Network,
     actors: Vec<Arc<Actor>>,
-    /// The clients by name; the workload is none of them.
+    /// The simulated clients by name, excluding the workload.
+    /// The simulated clients by name, in creation order, excluding the workload.
     clients: Vec<(ClientName, ActorId)>,
     workload: Option<ActorId>,
-    /// All programs outside of the simulation, once there was one.
+    /// The actor for all external clients; created on first use.
     door: Option<Door>,
-    /// The ids that nodes had before they lost their nodes.conf.
+    /// The IDs that nodes had before they lost their nodes.conf.
     past_ids: Vec<(ActorId, NodeId)>,
-    /// How many events each actor had; the world's own come last.
+    /// The number of events of each actor; `world_count` counts the world's own.
     counts: Vec<u64>,
     world_count: u64,
     digest: Digest,
     watch: Watch,
     lulls: Lulls,
-    /// The moment from which a person counts time.
+    /// The time at which the cluster finished forming; displayed times are relative to it.
     origin: Time,
     scratch: Scratch,
     outbox: Outbox,
 }
 
 impl World {
-    /// The world's time, which began with the first node.
+    /// The simulated time, counted from the start of the first node.
     pub fn now(&self) -> Time {
         self.queue.now()
     }
 
-    /// The moment at which the cluster was formed.
+    /// The time at which the cluster finished forming.
     pub fn origin(&self) -> Time {
         self.origin
     }
 
-    /// How long the formed cluster has been running: what a person is shown.
+    /// The time since the cluster formed, as displayed to the user.
     pub fn elapsed(&self) -> Span {
         self.now().since(self.origin)
     }
 
-    /// The unix time at which the world began.
+    /// The Unix time that corresponds to simulated time zero.
     pub fn epoch(&self) -> Time {
         self.setup.epoch
     }
@@ -115,17 +117,18 @@ impl World {
         &self.setup
     }
 
-    /// The digest of all effects and steps so far, equal for equal runs at every level of trace.
+    /// The digest of all effects and steps so far. Identical runs have the same digest at every
+    /// trace level.
     pub fn digest(&self) -> u64 {
         self.digest.value()
     }
 
-    /// How many events there were, whether or not a trace has kept them.
+    /// The number of events so far, recorded in a trace or not.
     pub fn event_count(&self) -> u64 {
         self.world_count + self.counts.iter().sum::<u64>()
     }
 
-    /// When something happens next.
+    /// The time of the next queue entry; `None` if the queue is empty.
     pub fn next_at(&self) -> Option<Time> {
         self.queue.next_at()
     }
@@ -134,7 +137,7 @@ impl World {
         &self.network
     }
 
-    /// The actor's name: a node's port, a client's name.
+    /// Returns an actor's name: the port of a node, or the name of a client.
     pub fn name(&self, actor: ActorId) -> &str {
         match actor {
             ActorId::WORLD => "world",
@@ -142,7 +145,7 @@ impl World {
         }
     }
 
-    /// All servers with their ports, in the order in which they came to be.
+    /// Iterates over all servers with their ports, in creation order.
     pub fn servers(&self) -> impl Iterator<Item = (ActorId, Port, &Server)> + '_ {
         self.actors.iter().enumerate().filter_map(|(index, actor)| match &**actor {
             Actor::Server(server) => {
@@ -154,33 +157,34 @@ impl World {
         })
     }
 
-    /// All actors, servers and clients.
+    /// Iterates over the IDs of all actors, both servers and clients.
     pub fn actors(&self) -> impl Iterator<Item = ActorId> + use<> {
         (0..self.actors.len()).map(|index| ActorId(index as u16))
     }
 
-    /// The ids of all nodes, those included that were lost with a nodes.conf.
+    /// Iterates over all node IDs, including those lost with a nodes.conf.
     pub fn node_ids(&self) -> impl Iterator<Item = (ActorId, NodeId)> + '_ {
         let now = self.servers().map(|(actor, _, server)| (actor, server.node.id()));
         self.past_ids.iter().copied().chain(now)
     }
 
-    /// The actor behind a port.
+    /// Returns the actor of the server at `port`.
     pub fn find(&self, port: Port) -> Option<ActorId> {
         self.servers().find(|&(_, known, _)| known == port).map(|(id, _, _)| id)
     }
 
+    /// Returns the actor's server; `None` if it is a client or does not exist.
     pub fn server(&self, actor: ActorId) -> Option<&Server> {
         let actor = &**self.actors.get(usize::from(actor.0))?;
         if let Actor::Server(server) = actor { Some(server) } else { None }
     }
 
-    /// The node behind a port, running or not.
+    /// Returns the node at `port`, running or not.
     pub fn node(&self, port: Port) -> Option<&Node> {
         self.server(self.find(port)?).map(|server| &server.node)
     }
 
-    /// The client of this name, if it has been used.
+    /// Returns the client with this name; `None` until it is created.
     pub fn client(&self, name: &ClientName) -> Option<(ActorId, &Client)> {
         let id = self.clients.iter().find(|(known, _)| known == name)?.1;
         if let Who::Client(client) = &self.user(id)?.who { Some((id, client)) } else { None }
@@ -190,7 +194,7 @@ impl World {
         &self.clients
     }
 
-    /// The workload, running or stopped, if there ever was one.
+    /// Returns the workload, running or stopped; `None` if none was ever started.
     pub fn workload(&self) -> Option<(ActorId, &Workload)> {
         let id = self.workload?;
         if let Who::Workload(known) = &self.user(id)?.who { Some((id, known)) } else { None }
@@ -211,7 +215,7 @@ impl World {
         if let Actor::Server(server) = actor { Some(server) } else { None }
     }
 
-    /// The name of the owner's next event; counted whether or not it is kept.
+    /// Allocates the owner's next event ID, whether or not the event will be recorded.
     fn next_id(&mut self, owner: ActorId) -> EventId {
         let count = match owner {
             ActorId::WORLD => &mut self.world_count,

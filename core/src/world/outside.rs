@@ -1,19 +1,17 @@
-//! The door for programs outside of the simulation: real clients, on real sockets.
+//! External clients: real programs connected to the simulation through real sockets.
 //!
-//! The problem: a real client may do anything at any time, and yet a run with real clients must be
-//! a run like any other, which rewinds, is saved, and is played again to the same end. The idea:
-//! reality is one more client. All connections of real programs are those of one actor, `outside`,
-//! through the same network as everybody's. What real programs do is written down with its virtual
-//! time, as an entry of the script; what reaches them is put into an outbox, which is no part of
-//! the present: a clone of the world begins with a closed one, so that nobody outside hears the
-//! past again when it is played again.
+//! A real client may do anything at any time, yet a run with real clients must still rewind, save
+//! and replay deterministically. So all external connections belong to one actor, `outside`, which
+//! uses the same network as every other. Its inputs are recorded in the script with their simulated
+//! time. Its output goes to an outbox that is not part of the world's state: a clone starts with a
+//! closed outbox, so a replay sends nothing to the real clients.
 //!
-//! The rule: nothing between `outside` and a node takes time, unless somebody makes it slow. It
-//! notes nothing but redirects: a redirect is what a person wants to see of a real client, and it
-//! is rare; single calls are not noted, since there may be a hundred thousand in a second.
+//! Paths between `outside` and the nodes have zero delay unless explicitly slowed. Only redirects
+//! are recorded as notes, because they are rare and of interest; individual commands are not, since
+//! there may be a hundred thousand a second.
 //!
-//! Simplified: a line of a reply that looks exactly like a redirect is taken for one, also in the
-//! middle of a value.
+//! Simplification: any line of a reply that looks exactly like a redirect is taken for one, even
+//! inside a value.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddrV4};
 
@@ -30,49 +28,53 @@ use crate::data::Reply;
 use crate::node::{Packet, Service};
 use crate::words::{ActorId, ConnId};
 
-/// How much of what is received is looked through for redirects.
+/// The number of bytes of each received chunk that are scanned for redirects.
 const LOOKED_AT_MAX: usize = 16 << 10;
 
-/// What a program outside of the simulation does. Connections are counted by whoever opens them,
-/// upwards from 0; no number is used twice.
+/// An action of an external client. The caller assigns connection IDs, increasing from 0, and never
+/// reuses one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outside {
-    /// `host` is the one by which the program reaches the nodes, if that is another than the
-    /// address that they share; the program is told of nodes by it.
+    /// Opens a connection. `host` is the address by which the client reaches the nodes, if it
+    /// differs from their shared one; nodes then announce that address to it.
     Open {
         conn: ConnId,
         to: Port,
         host: Option<IpAddr>,
     },
-    /// What one read from the socket gave.
+    /// Sends the bytes of one socket read.
     Send {
         conn: ConnId,
         bytes: Bytes,
     },
+    /// Closes a connection.
     Close {
         conn: ConnId,
     },
 }
 
-/// What reaches a program outside of the simulation.
+/// A notification from the simulation to an external client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum News {
+    /// The connection was established.
     Up { conn: ConnId },
+    /// The connection attempt failed.
     Refused { conn: ConnId },
+    /// The node sent bytes on the connection.
     Received { conn: ConnId, bytes: Bytes },
+    /// The connection was closed or reset.
     Closed { conn: ConnId },
 }
 
-/// The one actor that all programs outside are.
+/// The actor that represents all external clients.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Door {
     pub(super) actor: ActorId,
-    /// The least number that a new connection may have.
+    /// The lowest connection ID not yet used.
     next: u32,
 }
 
-/// What has reached programs outside and was not taken yet. It is gathered only where somebody
-/// takes it: a clone gathers nothing.
+/// The pending output for external clients. It collects only once opened; a clone is closed.
 #[derive(Debug, Default)]
 pub(super) enum Outbox {
     #[default]
@@ -87,31 +89,31 @@ impl Clone for Outbox {
 }
 
 impl World {
-    /// The actor that stands for all programs outside, if there ever was one.
+    /// Returns the actor that represents all external clients; `None` until it is first needed.
     pub fn outside(&self) -> Option<ActorId> {
         self.door.map(|door| door.actor)
     }
 
-    /// How many connections programs outside have open, or are opening.
+    /// The number of external connections that are open or connecting.
     pub fn outside_connections(&self) -> usize {
         self.outside().map_or(0, |actor| self.network.held(actor))
     }
 
-    /// Gathers from now on what reaches programs outside.
+    /// Starts collecting the output for external clients.
     pub(super) fn open_outbox(&mut self) {
         if let Outbox::Closed = self.outbox {
             self.outbox = Outbox::Open(Vec::new());
         }
     }
 
-    /// Moves what has reached programs outside to the end of `news`.
+    /// Moves the collected output for external clients to the end of `news`.
     pub(super) fn take_news(&mut self, news: &mut Vec<News>) {
         if let Outbox::Open(gathered) = &mut self.outbox {
             news.append(gathered);
         }
     }
 
-    /// Does what a program outside did, and lets happen all that is due at this very moment.
+    /// Applies an external client's action, then dispatches everything due at the current time.
     pub(super) fn do_outside(&mut self, what: &Outside, trace: &mut Trace) {
         match what {
             Outside::Open { conn, to, host } => self.open_outside(*conn, (*to, *host), trace),
@@ -130,7 +132,8 @@ impl World {
         self.run_until(self.now(), trace);
     }
 
-    /// Opens a connection, if its number is a new one and there is room for one more.
+    /// Opens an external connection. Ignores an ID that is not new, and refuses if the connection
+    /// table is full.
     fn open_outside(
         &mut self,
         conn: ConnId,
@@ -153,7 +156,7 @@ impl World {
         }
     }
 
-    /// The actor of all programs outside, which comes to be when it is first needed.
+    /// Returns the actor for external clients, creating it on first use.
     fn make_door(&mut self) -> ActorId {
         if let Some(door) = self.door {
             return door.actor;
@@ -164,7 +167,7 @@ impl World {
         actor
     }
 
-    /// Who is at this end of a path.
+    /// Resolves one end of a path to its actor, or returns a hint.
     pub(super) fn party(&mut self, party: Party) -> Result<ActorId, String> {
         match party {
             Party::Node(port) => self.there(port),
@@ -172,7 +175,7 @@ impl World {
         }
     }
 
-    /// Puts what the network brings into the outbox.
+    /// Delivers a network input to the outbox and records any redirects in it.
     pub(super) fn deliver_outside(&mut self, to: ActorId, waiting: Waiting, trace: &mut Trace) {
         let Waiting { input, peer, cause } = waiting;
         let kind = arrival(&input, peer, trace);
@@ -206,7 +209,7 @@ impl World {
         }
     }
 
-    /// Where a node serves clients.
+    /// Returns the address at which a node accepts clients.
     fn endpoint(&self, node: Option<ActorId>) -> SocketAddrV4 {
         let addr = node.and_then(|node| self.network.paths().host(node).addr);
         let (ip, port) = addr.map_or((Ipv4Addr::LOCALHOST, 0), |addr| (addr.ip, addr.port));
@@ -214,7 +217,7 @@ impl World {
     }
 }
 
-/// The redirects among what a node has sent.
+/// Extracts the redirects from bytes sent by `node`.
 fn redirects(bytes: &Bytes, node: SocketAddrV4) -> Vec<SentOn> {
     let looked_at = &bytes[..bytes.len().min(LOOKED_AT_MAX)];
     if !looked_at.contains(&b'-') {

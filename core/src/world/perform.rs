@@ -1,9 +1,8 @@
-//! Performing effects: where causes are stamped.
+//! Delivering inputs to actors and performing their effects.
 //!
-//! An actor says what it does; the world does it, and gives every event its cause: the fact that
-//! the effect names, else the event of the input. Nobody else hands event ids around. Each effect
-//! is also taken into the digest, in the same order and the same form whether or not anything is
-//! kept.
+//! An actor only returns effects. The world performs them and assigns each event its cause: the
+//! fact that the effect names, or else the event of the input. Actors never handle event IDs. Every
+//! effect also enters the digest, in the same order and form at every trace level.
 
 use std::fmt::Write;
 use std::net::Ipv4Addr;
@@ -18,13 +17,14 @@ use super::trace::Trace;
 use crate::node::{Caused, Effect, Effects, Fact, Input, Node, Packet, Service};
 use crate::words::{ActorId, ConnId, Digest, EventId, Time};
 
-/// The number of the effect *send* in the digest.
+/// The tag of the send effect in the digest.
 pub(super) const SEND: u64 = 2;
 
-/// Who does something, and the event that brought it about.
+/// The acting actor and the event that caused the action.
 pub(super) type By = (ActorId, Option<EventId>);
 
-/// Memory that is used again for every input, while none is handled; it holds nothing between two.
+/// Effect buffers reused across inputs. They are taken out while an input is handled, and carry no
+/// state between inputs.
 #[derive(Debug, Default)]
 pub(super) struct Scratch(Option<Box<Lists>>);
 
@@ -32,7 +32,7 @@ pub(super) struct Scratch(Option<Box<Lists>>);
 struct Lists {
     effects: Effects,
     client: Vec<ClientEffect>,
-    /// The event of each effect of this input, if it is a fact.
+    /// For each effect of the current input, its event if it recorded a fact.
     facts: Vec<Option<EventId>>,
 }
 
@@ -49,7 +49,7 @@ impl Clone for Scratch {
 }
 
 impl World {
-    /// Hands on what the network has to say, until it is silent.
+    /// Handles the network's pending outputs until there are none.
     pub(super) fn drain_network(&mut self, trace: &mut Trace) {
         while let Some(output) = self.network.next_output() {
             match output {
@@ -63,7 +63,7 @@ impl World {
         }
     }
 
-    /// Gives an input to its actor, or to its inbox.
+    /// Delivers an input to an actor, or defers it if the process is paused or busy.
     pub(super) fn deliver(&mut self, to: ActorId, waiting: Waiting, trace: &mut Trace) {
         match &*self.actors[usize::from(to.0)] {
             Actor::User(user) => match user.who {
@@ -85,14 +85,14 @@ impl World {
         }
     }
 
-    /// Lets a running node handle an input, and does what it answers.
+    /// Has a running node handle an input, performs its effects and runs the checks.
     pub(super) fn serve(&mut self, to: ActorId, waiting: Waiting, trace: &mut Trace) {
         let (because, _) = self.hand_over(to, waiting, Node::handle, trace);
         self.watch_server((to, because), trace);
     }
 
-    /// Lets a running node take in an input in this way, and does what it answers. The input's
-    /// event, or else its cause; and what the node returned.
+    /// Passes an input to a running node through the handler `way` and performs its effects.
+    /// Returns the input's event (or else its cause) and the handler's result.
     pub(super) fn hand_over<T>(
         &mut self,
         to: ActorId,
@@ -118,7 +118,7 @@ impl World {
         (id.or(cause), returned)
     }
 
-    /// Lets a node do what it left to be done before it sleeps.
+    /// Runs a node's deferred end-of-iteration work (`beforeSleep`) and performs its effects.
     pub(super) fn let_sleep(&mut self, by: By, trace: &mut Trace) {
         let (epoch, now) = (self.setup.epoch, self.now());
         let mut lists = self.scratch.take();
@@ -138,8 +138,8 @@ impl World {
         self.scratch = Scratch(Some(lists));
     }
 
-    /// Does what a node has answered, after `facts` were noted already; effects that name no fact
-    /// are caused by `input`. A process that gets busy does the rest later.
+    /// Performs a node's effects. `facts` holds the events of those already performed; an effect
+    /// that names no fact is caused by `input`. If the process becomes busy, the rest are deferred.
     pub(super) fn perform(
         &mut self,
         (actor, input): By,
@@ -159,7 +159,7 @@ impl World {
         }
     }
 
-    /// The event, if the effect was to note a fact.
+    /// Performs one effect. Returns its event if it recorded a fact.
     fn perform_one(&mut self, by: By, effect: Effect, trace: &mut Trace) -> Option<EventId> {
         let (actor, cause) = by;
         match effect {
@@ -184,7 +184,7 @@ impl World {
         None
     }
 
-    /// Gives an input to a client; a client hears only what it can understand.
+    /// Delivers a network input to a client or the workload, ignoring inputs meant for servers.
     fn deliver_to_user(&mut self, to: ActorId, waiting: Waiting, trace: &mut Trace) {
         let Waiting { input, peer, cause } = waiting;
         let kind = arrival(&input, peer, trace);
@@ -194,8 +194,8 @@ impl World {
         self.serve_user((to, Some(id)), input, event, trace);
     }
 
-    /// Lets a client handle an input, and does what it answers: each effect is caused by the note
-    /// before it, or by the input.
+    /// Has a client handle an input and performs its effects. Each is caused by the preceding note,
+    /// or else by the input.
     pub(super) fn serve_user(
         &mut self,
         (actor, mut because): By,
@@ -231,7 +231,7 @@ impl World {
         self.scratch = Scratch(Some(lists));
     }
 
-    /// A client, or a program outside, has noticed something.
+    /// Records a note of a simulated or external client and adds it to the digest.
     pub(super) fn note_of_user(&mut self, by: By, note: ClientNote, trace: &mut Trace) -> EventId {
         self.take_in(by.0, 5, |digest| note.digest(digest));
         self.note(by, EventKind::Client(Box::new(note)), trace)
@@ -255,7 +255,7 @@ impl World {
     pub(super) fn send(&mut self, by: By, conn: ConnId, packet: Packet, trace: &mut Trace) {
         let (actor, cause) = by;
         self.take_in(actor, SEND, |digest| match &packet {
-            // To whom it goes shows in who answers, or does what it says.
+            // The recipient is not hashed: it shows in the effects of whichever node reacts.
             Packet::Bus(message) => message.digest(digest),
             Packet::Replication(part) => {
                 digest.word(u64::from(conn.0));
@@ -282,7 +282,7 @@ impl World {
         self.record(id, cause, EventKind::Closed { conn, to }, trace);
     }
 
-    /// Takes one effect into the digest: when, who, which kind, and what it holds.
+    /// Adds one effect to the digest: its time, actor, tag and content.
     pub(super) fn take_in(&mut self, actor: ActorId, kind: u64, content: impl FnOnce(&mut Digest)) {
         self.take_in_at(self.queue.now(), actor, kind, content);
     }
@@ -299,7 +299,7 @@ impl World {
         content(&mut self.digest);
     }
 
-    /// An event happens now.
+    /// Allocates an event ID and records the event at the current time.
     pub(super) fn happen(&mut self, by: By, kind: EventKind, trace: &mut Trace) -> EventId {
         let id = self.next_id(by.0);
         self.record(id, by.1, kind, trace);
@@ -311,8 +311,8 @@ impl World {
     }
 }
 
-/// The event of an input, if it is one and would be kept. A tick is none, it happens all the time;
-/// neither is that nothing happened.
+/// Returns the event kind for an input. `None` for starts, ticks and timeouts, and for traffic that
+/// the trace does not keep.
 pub(super) fn arrival(input: &Input, peer: Option<ActorId>, trace: &Trace) -> Option<EventKind> {
     match *input {
         Input::Started | Input::Tick | Input::GaveUp { .. } => None,
@@ -332,7 +332,8 @@ fn is_change(effect: &Effect) -> bool {
     matches!(effect, Effect::Note(fact) if !fact.is_refusal() && !fact.is_logged_only())
 }
 
-/// A fact's canonical bytes are its debug text: names and numbers in the order of its fields.
+/// Adds a fact to the digest. Its canonical form is its `Debug` text, so field names and order
+/// matter.
 fn digest_fact(fact: &Fact, digest: &mut Digest) {
     struct Letters<'a>(&'a mut Digest);
     impl Write for Letters<'_> {

@@ -1,12 +1,10 @@
-//! The queue: the future of the world.
+//! The event queue of the simulation, and its clock.
 //!
-//! Everything that will happen of itself (a timer, a segment's arrival, a retransmission) waits
-//! here as a small copyable entry that only *names* its place; what travels lies in the connection
-//! itself. Two entries due at the same instant happen in the order in which they were put in, so a
-//! run does not depend on how the heap arranges them. What is due at the very moment at which it is
-//! put in, as all that passes between real clients and nodes, does not go through the heap. The
-//! queue also holds the present: the clock moves only when an entry is taken out or when somebody
-//! waits in vain.
+//! Every scheduled occurrence (a timer, a segment arrival, a retransmission) is a small `Copy`
+//! entry that only identifies its target; payloads stay in the connection. Entries due at the same
+//! instant fire in insertion order, so a run does not depend on the heap's layout. Entries due
+//! immediately, such as all traffic of external clients, bypass the heap. The clock advances only
+//! when an entry is popped or `advance` is called.
 
 use std::cmp::{Ordering, Reverse};
 use std::collections::{BinaryHeap, VecDeque};
@@ -14,59 +12,61 @@ use std::collections::{BinaryHeap, VecDeque};
 use super::connection::{Key, Place};
 use crate::words::{ActorId, Time};
 
-/// What happens when its time comes.
+/// A scheduled entry of the event queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Due {
-    /// The timer of a server's process; an earlier incarnation's is void.
+    /// A server's cron timer; ignored if it belongs to an earlier incarnation.
     Tick {
         actor: ActorId,
         incarnation: u32,
     },
-    /// A client asked to be woken; too early a call does no harm.
+    /// A client's wake-up; an early one is harmless.
     Wake {
         actor: ActorId,
     },
-    /// The loop of a process of this incarnation turns again.
+    /// Another event loop iteration of this incarnation of a process.
     Turn {
         actor: ActorId,
         incarnation: u32,
     },
-    /// A busy process of this incarnation goes on.
+    /// The deadline of a blocking command in this incarnation of a process.
     Free {
         actor: ActorId,
         incarnation: u32,
     },
+    /// A network arrival or timer.
     Net(NetDue),
 }
 
-/// What the network does of itself.
+/// A scheduled network arrival or timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NetDue {
-    /// The opener's SYN reaches the other host.
+    /// The SYN reaches the target host.
     SynArrives(Key),
-    /// No answer to the SYN so far: it is sent again.
+    /// The retransmission timer of an unanswered SYN.
     SynRetry(Key),
-    /// The SYN's answer reaches the opener: established.
+    /// The SYN-ACK reaches the opener.
     Established(Key),
-    /// The SYN's answer reaches the opener: nobody listens there.
+    /// The refusal of the SYN reaches the opener.
     Refused(Key),
-    /// The oldest segment under way from this end reaches the other one.
+    /// The oldest in-flight segment from this end reaches the peer.
     Arrives(Place),
-    /// The acknowledgement that held segments of this end wait for is there.
+    /// The ACK arrives that this end's held segments are waiting for (Nagle).
     Flush(Place),
     /// The retransmission timer of this end.
     Retry(Place),
-    /// A reset reaches this end.
+    /// An RST reaches this end.
     Reset(Place),
 }
 
-/// The queue of what is due, and the present.
+/// The event queue and the simulated clock.
 #[derive(Clone, Debug, Default)]
 pub struct Queue {
     heap: BinaryHeap<Reverse<Entry>>,
-    /// What was put in now and is due now, in order.
+    /// Entries that were already due when pushed, in FIFO order.
     at_once: VecDeque<Entry>,
     sequence: u64,
+    /// The current simulated time.
     now: Time,
 }
 
@@ -82,7 +82,7 @@ impl Queue {
         self.now
     }
 
-    /// Puts in what is due at `at`; the past is not to be had, so at the earliest now.
+    /// Schedules an entry at `at`, or now if `at` is in the past.
     pub fn push(&mut self, at: Time, due: Due) {
         let entry = Entry { at: at.max(self.now), sequence: self.sequence, due };
         self.sequence += 1;
@@ -93,31 +93,31 @@ impl Queue {
         }
     }
 
-    /// Takes the number of an entry that is kept elsewhere until its time comes, or until it is put
-    /// back: entries of one moment come out in the order of their numbers.
+    /// Reserves a sequence number for an entry that is stored elsewhere until it fires or is put
+    /// back. Entries due at the same time fire in sequence order.
     pub fn take_number(&mut self) -> u64 {
         self.sequence += 1;
         self.sequence - 1
     }
 
-    /// Puts in an entry that has its number already; it is due later than now.
+    /// Schedules an entry under a reserved sequence number; `at` must be in the future.
     pub fn put_back(&mut self, at: Time, sequence: u64, due: Due) {
         self.heap.push(Reverse(Entry { at, sequence, due }));
     }
 
-    /// When the next entry is due, and its number.
+    /// Returns the time and sequence number of the next entry.
     pub fn next_rank(&self) -> Option<(Time, u64)> {
         let first = self.at_once.front().into_iter().chain(self.heap.peek().map(|entry| &entry.0));
         first.min().map(|entry| (entry.at, entry.sequence))
     }
 
-    /// When anything is due next that counts.
+    /// Returns the earliest time of an entry that satisfies `counts`. Scans the whole queue.
     pub fn next_of(&self, counts: impl Fn(Due) -> bool) -> Option<Time> {
         let entries = self.at_once.iter().chain(self.heap.iter().map(|entry| &entry.0));
         entries.filter(|entry| counts(entry.due)).map(|entry| entry.at).min()
     }
 
-    /// When the next entry is due.
+    /// Returns the time of the next entry.
     pub fn next_at(&self) -> Option<Time> {
         match self.at_once.front() {
             Some(_) => Some(self.now),
@@ -125,7 +125,7 @@ impl Queue {
         }
     }
 
-    /// Takes the next entry out, and moves the clock to it.
+    /// Removes the next entry and advances the clock to its time.
     pub fn pop(&mut self) -> Option<Due> {
         let entry = match (self.at_once.front(), self.heap.peek()) {
             (Some(first), Some(Reverse(other))) if other < first => self.heap.pop()?.0,
@@ -136,7 +136,7 @@ impl Queue {
         Some(entry.due)
     }
 
-    /// Moves the clock to `time`, before which nothing is due.
+    /// Advances the clock to `time`. Panics if an entry is due earlier.
     pub fn advance(&mut self, time: Time) {
         assert!(
             self.next_at().is_none_or(|next| next >= time),
@@ -145,18 +145,19 @@ impl Queue {
         self.now = self.now.max(time);
     }
 
-    /// How many entries wait.
+    /// The number of scheduled entries.
     pub fn len(&self) -> usize {
         self.heap.len() + self.at_once.len()
     }
 
+    /// Returns whether nothing is scheduled.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 }
 
 impl Entry {
-    /// Its place in time, as one number: the heap compares little else.
+    /// The sort key: time and sequence number packed into one integer, for cheap comparison.
     fn rank(&self) -> u128 {
         u128::from(self.at.micros()) << 64 | u128::from(self.sequence)
     }

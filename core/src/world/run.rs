@@ -1,4 +1,4 @@
-//! Letting time pass.
+//! The simulation's main loop: advancing time and dispatching queue entries.
 
 use super::World;
 use super::actor::{Process, Waiting};
@@ -9,14 +9,14 @@ use crate::node::Input;
 use crate::words::{ActorId, Span, Time};
 
 impl World {
-    /// Lets the next thing happen, whenever it is due. `None` if nothing ever will.
+    /// Dispatches the next queue entry and returns its time; `None` if the queue is empty.
     pub fn step_once(&mut self, trace: &mut Trace) -> Option<Time> {
         let due = self.queue.pop()?;
         self.let_happen(due, trace);
         Some(self.now())
     }
 
-    /// Lets happen what is due now.
+    /// Dispatches a queue entry, then handles the network's resulting outputs.
     pub(super) fn let_happen(&mut self, due: Due, trace: &mut Trace) {
         match due {
             Due::Tick { actor, incarnation } => self.tick(actor, incarnation, trace),
@@ -28,7 +28,7 @@ impl World {
         self.drain_network(trace);
     }
 
-    /// Lets everything happen that is due up to this time, and moves the clock there.
+    /// Dispatches all entries due up to and including `time`, then advances the clock to `time`.
     pub fn run_until(&mut self, time: Time, trace: &mut Trace) {
         while self.next_at().is_some_and(|next| next <= time) {
             if !self.pass_lull(time, trace) {
@@ -38,11 +38,12 @@ impl World {
         self.queue.advance(time);
     }
 
+    /// Runs the simulation for the duration `span`.
     pub fn run_for(&mut self, span: Span, trace: &mut Trace) {
         self.run_until(self.now() + span, trace);
     }
 
-    /// The timer of a process fires; one that stands still will notice when it goes on.
+    /// Handles a server's cron timer. For a paused or busy process the tick is deferred.
     pub(super) fn tick(&mut self, actor: ActorId, incarnation: u32, trace: &mut Trace) {
         let now = self.now();
         let Some(server) = self.server_mut(actor).filter(|s| s.incarnation == incarnation) else {

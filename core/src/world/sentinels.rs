@@ -1,7 +1,7 @@
-//! A stage with Sentinels: one master, its replicas, and the Sentinels that watch them.
+//! The Sentinel topology: one master, its replicas, and the Sentinels that monitor them.
 //!
-//! It forms from the commands that a person would send. The Sentinels find the replicas and each
-//! other by themselves. Simulated and real stages form alike, so each step is written here as
+//! It is formed with the commands that an operator would send; the Sentinels discover the replicas
+//! and each other. Simulated and real stages form the same way, so each phase is described as
 //! commands and conditions.
 
 use super::Setup;
@@ -10,37 +10,41 @@ use super::step::Port;
 use crate::node::Switch;
 use crate::words::Span;
 
-/// The name under which the Sentinels know the master.
+/// The name under which the Sentinels monitor the master.
 pub const MASTER_NAME: &str = "mymaster";
-/// As many Sentinels, and as many replicas, as a stage may have.
+/// The maximum number of Sentinels, and of replicas, in a stage.
 pub const COUNT_MAX: u16 = 10;
-/// A Sentinel connects at its next tick to whom it has found. A stage begins after this time.
+/// The time allowed for Sentinels to connect to discovered instances, which they do on their next
+/// tick. The stage begins after it.
 pub const LINKED_WITHIN: Span = Span::from_millis(300);
-/// With the usual three minutes, an election without a winner would cost six minutes.
+/// The `failover-timeout`. With the default of three minutes, a split vote would cost six minutes.
 const FAILOVER_TIMEOUT_MS: &str = "10000";
 
-/// Commands for nodes, and what is waited for afterwards.
+/// One phase of forming a Sentinel stage: commands to send, then conditions to wait for.
 pub struct Round {
+    /// The commands, each with the port of its target node.
     pub orders: Vec<(Port, Vec<String>)>,
+    /// The conditions that must all hold before the next phase.
     pub until: Vec<Condition>,
 }
 
 impl Setup {
-    /// The same with one master, which has no cluster. Its node timeout is the
-    /// `down-after-milliseconds` of the Sentinels.
+    /// Changes the setup to one standalone master with replicas and Sentinels. The node timeout
+    /// becomes the Sentinels' `down-after-milliseconds`.
     pub fn with_sentinels(mut self, replicas: u16, sentinels: u16) -> Setup {
         self.config.cluster_enabled = Switch::No;
         Setup { masters: 1, replicas, empty: 0, sentinels, ..self }
     }
 
-    /// The ports of the Sentinels, which come after those of the servers.
+    /// The ports of the Sentinels, which follow those of the servers.
     pub fn sentinel_ports(&self) -> std::ops::Range<u16> {
         let end = self.first_port + self.nodes();
         end - self.sentinels..end
     }
 }
 
-/// How the stage forms, if its master has the address `ip`. The quorum is a majority.
+/// Returns the phases that form a Sentinel stage whose master has the address `ip`. The quorum is a
+/// majority.
 pub fn founding(setup: &Setup, ip: &str) -> [Round; 2] {
     let ports = || (setup.first_port..setup.sentinel_ports().end).filter_map(Port::new);
     let master = ports().next().expect("the master comes first");
@@ -74,8 +78,8 @@ pub fn founding(setup: &Setup, ip: &str) -> [Round; 2] {
     ]
 }
 
-/// `settled`, of the Sentinels and servers that run: all Sentinels name the same master and see it
-/// as well, and each of its replicas has a link to it.
+/// Evaluates `settled` for the running Sentinels and servers: all Sentinels name the same master
+/// and consider it healthy, and each of its replicas is linked to it.
 pub fn are_settled(
     sentinels: &[Port],
     servers: &[Port],

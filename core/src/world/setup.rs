@@ -1,12 +1,12 @@
-//! Making a world: nodes that know nobody, and the cluster that they form.
+//! Creating a world and forming its cluster.
 //!
-//! The cluster is not painted on: it forms by the real protocol, from the commands that `redis-cli
-//! --cluster create` would send (Redis 7.0, `redis-cli.c: clusterManagerCommandCreate`): slots to
-//! the masters, an epoch to each node, MEET from every node to the first, and once all know each
-//! other, REPLICATE. Replicas are paired with masters in turn. What a person is shown begins when
-//! all replicas are connected and everybody has heard of their offsets. In a large cluster nodes
-//! speak to each other so seldom (they ask whom they have not heard *of*) that this would take many
-//! minutes; there it is enough that all replicas are connected.
+//! The cluster forms through the real protocol, from the commands that `redis-cli --cluster create`
+//! would send (Redis 7.0, `redis-cli.c: clusterManagerCommandCreate`): slots for the masters, a
+//! config epoch for each node, MEET from every node to the first, and REPLICATE once all know each
+//! other. Replicas are assigned to masters round-robin. Formation ends when all replicas are
+//! connected and every node knows their offsets. In a large cluster that would take many minutes,
+//! because gossip refreshes pong times and so makes direct pings rare; there it is enough that all
+//! replicas are connected.
 
 use std::sync::Arc;
 
@@ -29,46 +29,51 @@ use crate::node::{
 };
 use crate::words::{ActorId, Addr, ConnId, Digest, EventId, SLOT_COUNT, Span, Time};
 
-/// The connection over which the world itself speaks to a node.
+/// The ID of the internal connection on which the world sends commands to a node.
 const HAND: ConnId = ConnId(u32::MAX);
-/// New nodes are started one by one: each has its own tenth tick, on which it does what it does
-/// once a second.
+/// The window over which the first ticks of new nodes are spread, so that their once-a-second work
+/// is not in phase.
 const STARTS_WITHIN: Span = Span::from_secs(1);
-/// How long a cluster may take to form before something must be wrong with it.
+/// The timeout for cluster formation.
 const FORMATION_MAX: Span = Span::from_secs(300);
-/// A cluster of more nodes is a large one.
+/// The node count above which formation does not wait for offsets to propagate.
 const LARGE: u16 = 100;
 const POLL: Span = Span::from_millis(100);
-/// So many times in a poll it is said how far the nodes are.
+/// The number of progress reports per polling interval.
 const TOLD: u64 = 5;
-/// How long empty nodes have been up when they are shown: past the two seconds in which a node that
-/// was just started does not look at its slots (Redis 7.0, `cluster.c: clusterUpdateState`).
+/// The initial uptime of empty nodes: beyond the two seconds after startup in which a node does not
+/// evaluate its slots (Redis 7.0, `cluster.c: clusterUpdateState`).
 const UP_SINCE: Span = Span::from_secs(4);
 
-/// What a world is made from.
+/// The parameters from which a world is created.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Setup {
+    /// The number of masters.
     pub masters: u16,
-    /// For each master.
+    /// The number of replicas per master.
     pub replicas: u16,
-    /// Nodes that know nobody, in the place of masters and replicas: those are 0 then.
+    /// The number of empty, unconnected nodes. If nonzero, `masters` and `replicas` must be 0.
     pub empty: u16,
-    /// How many Sentinels watch the master ([`Setup::with_sentinels`]).
+    /// The number of Sentinels that monitor the master ([`Setup::with_sentinels`]).
     pub sentinels: u16,
+    /// The seed of all RNGs.
     pub seed: u64,
+    /// The client port of the first node; the others follow consecutively.
     pub first_port: u16,
-    /// How long packets take where nothing is slow.
+    /// The default delay of every network path.
     pub delay: Delay,
-    /// What the nodes' clocks show at the world's time 0.
+    /// The nodes' wall-clock time at simulated time zero.
     pub epoch: Time,
-    /// How long a user waits for an answer before the next step is done.
+    /// How long a command step waits for its reply before the next step runs.
     pub patience: Span,
+    /// The initial configuration of every node.
     pub config: Config,
+    /// The server version and behaviour to simulate.
     pub profile: Profile,
 }
 
 impl Default for Setup {
-    /// Three masters with a replica each, on 7000 to 7005, on the first day of 2026.
+    /// Three masters with one replica each, on ports 7000 to 7005, starting on 1 January 2026.
     fn default() -> Setup {
         Setup {
             masters: 3,
@@ -87,21 +92,21 @@ impl Default for Setup {
 }
 
 impl Setup {
-    /// The same nodes, with the rules and the usual settings of another server.
+    /// Switches to the profile of another server version, and to its default backlog size.
     pub fn with_version(self, version: Version) -> Setup {
         let mut config = self.config;
         config.repl_backlog_bytes = Profile::of(version).backlog_bytes;
         Setup { profile: Profile::of(version), config, ..self }
     }
 
-    /// How many nodes there are.
+    /// The total number of nodes, including Sentinels.
     pub fn nodes(&self) -> u16 {
         self.masters * (1 + self.replicas) + self.empty + self.sentinels
     }
 }
 
 impl World {
-    /// A world of empty nodes in cluster mode that know nobody.
+    /// Creates a world whose nodes are started but empty and unconnected.
     pub fn new(setup: Setup) -> World {
         let mut world = World {
             network: Network::new(setup.seed, setup.delay),
@@ -129,15 +134,15 @@ impl World {
         world
     }
 
-    /// A world with a cluster that has formed, or with empty nodes if it asks for those; its time
-    /// is counted from there.
+    /// Creates a world and forms its cluster, or only starts the nodes if the setup asks for empty
+    /// ones. Elapsed time counts from then. Panics if the cluster does not form.
     pub fn formed(setup: Setup) -> World {
         let world = World::try_formed(setup.clone());
         world.unwrap_or_else(|| panic!("{setup:?} forms no cluster"))
     }
 
-    /// The same; nothing if its nodes do not find together, as when a message takes longer than
-    /// they wait for it.
+    /// Creates a world and forms its cluster; `None` if it does not form, as when the network delay
+    /// exceeds the node timeout.
     pub fn try_formed(setup: Setup) -> Option<World> {
         let mut world = World::new(setup);
         let mut trace = Trace::new(Level::Off);
@@ -157,7 +162,7 @@ impl World {
         is_ready.then_some(world)
     }
 
-    /// Whether the nodes have become a cluster.
+    /// Forms the cluster. Returns false on timeout.
     fn form(&mut self, trace: &mut Trace) -> bool {
         forming::tell(|| self.forming());
         self.found_cluster(trace);
@@ -168,7 +173,7 @@ impl World {
         self.form_until(trace, World::all_are_in_step)
     }
 
-    /// Whether the Sentinels have found everybody.
+    /// Forms the Sentinel topology. Returns false on timeout.
     fn form_with_sentinels(&mut self, trace: &mut Trace) -> bool {
         let limit = self.now() + FORMATION_MAX;
         self.run_for(STARTS_WITHIN, trace);
@@ -185,8 +190,8 @@ impl World {
         self.now() < limit
     }
 
-    /// Sends one command to a node as if from a client beside it, and takes the reply: no time
-    /// passes. A command that does not answer at once gives null.
+    /// Executes a command on a node over an internal connection, in zero time. Returns null if
+    /// there is no immediate reply.
     pub fn command(&mut self, node: ActorId, args: &[&[u8]], trace: &mut Trace) -> Reply {
         let call: Vec<Bytes> = args.iter().map(|arg| Bytes::copy_from_slice(arg)).collect();
         let ip = std::net::Ipv4Addr::LOCALHOST;
@@ -205,7 +210,7 @@ impl World {
         }
         self.drain_network(trace);
         if !login.is_empty() {
-            // Whether it was let in, the answer to the call itself says.
+            // Skip the AUTH reply: a failure shows in the reply to the command.
             let _ = decode_reply(&mut answer);
         }
         match decode_reply(&mut answer) {
@@ -214,7 +219,7 @@ impl World {
         }
     }
 
-    /// The call that lets the world in, if the node has a password.
+    /// Returns the encoded AUTH command for the node; empty if it has no password.
     fn login(&self, node: ActorId) -> Bytes {
         let Some(server) = self.server(node) else { return Bytes::new() };
         let password = &server.node.config().require_pass;
@@ -224,7 +229,7 @@ impl World {
         }
     }
 
-    /// Starts a new, empty node on a machine of its own.
+    /// Starts a new, empty node on its own machine.
     pub(super) fn add_server(&mut self, port: Port, cause: Option<EventId>, trace: &mut Trace) {
         let name = Arc::from(port.to_string());
         let actor = self.network.add_host(name, Some(Addr::loopback(port.number())));
@@ -239,14 +244,15 @@ impl World {
         self.start((actor, cause), trace);
     }
 
-    /// The process begins its work.
+    /// Records the start of a process and delivers `Input::Started` to it.
     pub(super) fn start(&mut self, by: By, trace: &mut Trace) {
         let started = self.happen(by, EventKind::Life(Life::Started), trace);
         let waiting = Waiting { input: Input::Started, peer: None, cause: Some(started) };
         self.serve(by.0, waiting, trace);
     }
 
-    /// A server whose process starts now, with what it finds on its disk.
+    /// Creates a server whose process starts now, from its configuration, nodes.conf and saved
+    /// data.
     pub(super) fn new_server(
         &self,
         port: Port,
@@ -277,7 +283,8 @@ impl World {
         }
     }
 
-    /// Lets a node handle an input of [`HAND`]; what it writes there is the result.
+    /// Has a node handle an input on the [`HAND`] connection, and returns the bytes it writes
+    /// there.
     fn serve_by_hand(&mut self, node: ActorId, input: Input, trace: &mut Trace) -> Vec<u8> {
         let (epoch, now) = (self.setup.epoch, self.now());
         let Some(server) = self.server_mut(node) else { return Vec::new() };
@@ -329,7 +336,7 @@ impl World {
         assert!(reply == Reply::ok(), "{args:?} at {}: {reply:?}", self.name(node));
     }
 
-    /// Lets time pass until something is so; whether it came to be.
+    /// Runs until `is_done` holds. Returns false on timeout.
     fn form_until(&mut self, trace: &mut Trace, is_done: fn(&World) -> bool) -> bool {
         let limit = self.now() + FORMATION_MAX;
         while !is_done(self) && self.now() < limit {
@@ -351,7 +358,7 @@ impl World {
         }
     }
 
-    /// Whether every node has a link to every other one, and knows who serves which slot.
+    /// Returns whether every node is linked to every other and knows the owner of every slot.
     fn all_have_joined(&self) -> bool {
         let count = usize::from(self.setup.nodes());
         self.servers().all(|(_, _, server)| {
@@ -366,8 +373,8 @@ impl World {
         })
     }
 
-    /// Whether all replicas are connected, and (unless there are too many for that) every node
-    /// knows whose they are and how far they got.
+    /// Returns whether all replicas are connected and, except in a large cluster, every node knows
+    /// all roles and offsets.
     fn all_are_in_step(&self) -> bool {
         let (masters, nodes) = (self.setup.masters, self.setup.nodes());
         self.servers().all(|(ActorId(index), _, server)| {
@@ -377,7 +384,7 @@ impl World {
         })
     }
 
-    /// Whether a node knows who is a replica, and has heard of everybody's offset.
+    /// Returns whether a node knows all replicas and has seen every node's replication offset.
     fn knows_all(&self, node: &Node) -> bool {
         let replicas = usize::from(self.setup.nodes() - self.setup.masters);
         let has_offset = self.setup.replicas > 0;
@@ -385,7 +392,7 @@ impl World {
             && node.beliefs().filter(|belief| belief.role != Role::Master).count() == replicas
     }
 
-    /// The process of a server that is being started again takes the place of the old one.
+    /// Replaces a server with its restarted incarnation and starts its timer.
     pub(super) fn replace_server(&mut self, actor: ActorId, mut new: Server) {
         if let Some(server) = self.server_mut(actor) {
             new.node.inherit(&server.node);
@@ -399,14 +406,14 @@ impl World {
     }
 }
 
-/// The slots that redis-cli gives to a master of this index: equal shares of 16,384 as fractions,
-/// their ends rounded to the nearest slot, half away from zero.
+/// Returns the inclusive slot range that redis-cli assigns to master `index`: equal fractional
+/// shares of 16,384, with ends rounded half away from zero. `None` for a replica's index.
 pub fn slots_of(index: u16, masters: u16) -> Option<(u64, u64)> {
     if index >= masters {
         return None;
     }
     let count = u64::from(masters);
-    // Where the share after `index` shares ends, minus one, rounded.
+    // The rounded last slot of the first `shares` shares.
     let last = |shares: u64| (2 * shares * u64::from(SLOT_COUNT) + count) / (2 * count) - 1;
     let index = u64::from(index);
     let first = if index == 0 { 0 } else { last(index) + 1 };

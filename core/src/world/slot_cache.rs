@@ -1,11 +1,11 @@
-//! What a cluster-aware client remembers: which node serves which slot.
+//! The slot map cache of a cluster-aware client.
 //!
-//! The problem: a client that asks any node and is sent on pays two round trips for most keys. The
-//! idea: ask once for the whole map (CLUSTER SLOTS), keep it, and mend it where a MOVED shows that
-//! it is out of date. The map is only a belief: it may be old, and the nodes have the last word.
+//! A client that sends commands to an arbitrary node pays two round trips for most keys. So it
+//! fetches the whole map once (CLUSTER SLOTS), caches it, and updates single slots on MOVED. The
+//! cache may be stale; the nodes are authoritative.
 //!
-//! It is a sorted list of disjoint runs of slots, as CLUSTER SLOTS gives them, shared until it
-//! changes: a healthy cluster of three masters is three entries.
+//! It is a sorted, copy-on-write list of disjoint slot ranges, as CLUSTER SLOTS returns them: three
+//! entries for a healthy cluster of three masters.
 
 use std::sync::Arc;
 
@@ -15,35 +15,38 @@ use super::client::{Endpoint, resolve};
 use crate::data::Reply;
 use crate::words::{Slot, SlotRange};
 
-/// A run of slots and the node that is thought to serve it.
+/// A slot range and its cached owner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Owned {
+    /// The slots, as an inclusive range.
     pub slots: SlotRange,
+    /// The address of the owner.
     pub by: Endpoint,
 }
 
-/// A client's map of slots. Empty until the first refresh.
+/// A client's cached slot map. Empty until the first refresh.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SlotCache(Arc<Vec<Owned>>);
 
 impl SlotCache {
+    /// Returns whether no slot has a cached owner.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// The runs in ascending order.
+    /// The slot ranges, in ascending order.
     pub fn runs(&self) -> &[Owned] {
         &self.0
     }
 
-    /// The node that is thought to serve a slot.
+    /// Returns the cached owner of a slot.
     pub fn owner(&self, slot: Slot) -> Option<Endpoint> {
         let after = self.0.partition_point(|run| run.slots.first <= slot);
         let run = self.0[..after].last()?;
         (slot <= run.slots.last).then_some(run.by)
     }
 
-    /// Takes in what a MOVED says of one slot.
+    /// Sets the owner of one slot, as after a MOVED redirect.
     pub fn learn(&mut self, slot: Slot, by: Endpoint) {
         if self.owner(slot) == Some(by) {
             return;
@@ -58,8 +61,9 @@ impl SlotCache {
         self.0 = Arc::new(join(runs));
     }
 
-    /// Reads the reply of CLUSTER SLOTS: arrays of first slot, last slot, master, replicas, where a
-    /// node is an array that opens with its address and port. An empty address means the one asked.
+    /// Parses a CLUSTER SLOTS reply: arrays of first slot, last slot, master and replicas, where a
+    /// node is an array that starts with host and port. An empty host means that of `asked`. `None`
+    /// if malformed.
     pub fn from_reply(reply: &Reply, asked: Endpoint) -> Option<SlotCache> {
         let mut runs = Vec::new();
         for entry in elements(reply)? {
@@ -73,7 +77,7 @@ impl SlotCache {
         Some(SlotCache(Arc::new(join(runs))))
     }
 
-    /// The nodes of the map, each once, in the order of their first slot.
+    /// Returns the distinct owners, ordered by their first slot.
     pub fn nodes(&self) -> Vec<Endpoint> {
         let mut nodes = Vec::new();
         for run in self.0.iter() {
@@ -85,21 +89,21 @@ impl SlotCache {
     }
 }
 
-/// What is left of a run below a slot.
+/// Returns the part of a range below `slot`, if any.
 fn before(run: Owned, slot: Slot) -> Option<Owned> {
     let below = Slot::new(u64::from(slot.number()).checked_sub(1)?)?;
     let last = run.slots.last.min(below);
     (run.slots.first <= last).then_some(Owned { slots: SlotRange { last, ..run.slots }, ..run })
 }
 
-/// What is left of a run above a slot.
+/// Returns the part of a range above `slot`, if any.
 fn after(run: Owned, slot: Slot) -> Option<Owned> {
     let above = Slot::new(u64::from(slot.number()) + 1)?;
     let first = run.slots.first.max(above);
     (first <= run.slots.last).then_some(Owned { slots: SlotRange { first, ..run.slots }, ..run })
 }
 
-/// Joins neighbouring runs of one owner.
+/// Merges adjacent ranges with the same owner.
 fn join(runs: Vec<Owned>) -> Vec<Owned> {
     let mut joined: Vec<Owned> = Vec::with_capacity(runs.len());
     for run in runs {

@@ -1,4 +1,4 @@
-//! What a world promises: it forms a cluster, repeats itself exactly, and says why things happen.
+//! Tests of the world: cluster formation, determinism and causality.
 
 use super::event::What;
 use super::step::Step;
@@ -11,7 +11,7 @@ fn setup(seed: u64) -> Setup {
     setup
 }
 
-/// A formed cluster, and a full trace of what is done to it.
+/// A formed cluster with a full trace.
 struct Lab {
     world: World,
     trace: Trace,

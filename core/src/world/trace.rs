@@ -1,9 +1,9 @@
-//! The trace: the past of the world.
+//! The trace: the recorded events of a run.
 //!
-//! Events are only ever added, so the past is kept in chunks that branches share: a copy of a trace
-//! copies at most the chunk that is being filled. Times never fall, and each owner counts its
-//! events upwards, so both are found by halving. The trace may forget its oldest chunks; whoever
-//! looks for what was forgotten is told that it is not there.
+//! The trace is append-only and stored in chunks shared between branches: a clone copies at most
+//! the last chunk. Times never decrease, so lookup by time is a binary search; lookup by ID uses
+//! each chunk's first ID per owner. The oldest chunks may be discarded, after which their events
+//! are not found.
 
 use std::sync::Arc;
 
@@ -16,24 +16,27 @@ pub use crate::compat::replaced::Traffic;
 
 const CHUNK: usize = 1024;
 
-/// How much is kept. Names and digests of events are the same at every level.
+/// How much a trace records. Event IDs and digests are the same at every level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
+    /// Records nothing.
     Off,
-    /// Everything but the traffic: what was sent, received and held up.
+    /// Records everything except traffic: packets sent, received and held back.
     Facts,
+    /// Records everything, including every packet.
     Full,
 }
 
-/// The events so far, oldest first.
+/// The recorded events of a run, oldest first.
 #[derive(Clone, Debug)]
 pub struct Trace {
+    /// The level at which events are recorded.
     level: Level,
     chunks: Vec<Arc<Chunk>>,
-    /// How many events lie in chunks that were forgotten.
+    /// The number of events in discarded chunks.
     forgotten: usize,
     bytes: usize,
-    /// The memory of a forgotten chunk, for the next one.
+    /// The buffer of a discarded chunk, reused for the next one.
     spare: Vec<Event>,
 }
 
@@ -41,11 +44,12 @@ pub struct Trace {
 struct Chunk {
     events: Vec<Event>,
     bytes: usize,
-    /// The first count of every owner in this chunk, sorted by owner.
+    /// The first event number of each owner in this chunk, sorted by owner.
     first: Vec<(ActorId, u64)>,
 }
 
 impl Trace {
+    /// Creates an empty trace that records at `level`.
     pub fn new(level: Level) -> Trace {
         Trace { level, chunks: Vec::new(), forgotten: 0, bytes: 0, spare: Vec::new() }
     }
@@ -54,12 +58,12 @@ impl Trace {
         self.level
     }
 
-    /// Whether traffic would be kept: if not, its events need not be made.
+    /// Returns whether traffic events are recorded; if not, they need not be built.
     pub fn keeps_traffic(&self) -> bool {
         self.level == Level::Full
     }
 
-    /// Adds an event, if the level asks for it.
+    /// Appends an event, unless the level excludes it.
     pub fn push(&mut self, event: Event) {
         let least = if event.kind.is_traffic() { Level::Full } else { Level::Facts };
         if self.level < least {
@@ -73,32 +77,34 @@ impl Trace {
         self.bytes += Arc::make_mut(chunk).push(event);
     }
 
-    /// How many events there were, the forgotten ones included: the position of the next.
+    /// The number of events including discarded ones, which is the position of the next event.
     pub fn len(&self) -> usize {
         let full = self.chunks.len().saturating_sub(1) * CHUNK;
         self.forgotten + full + self.chunks.last().map_or(0, |chunk| chunk.events.len())
     }
 
+    /// Returns whether no event was ever recorded.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// The first position that is not forgotten.
+    /// The position of the oldest event that has not been discarded.
     pub fn start(&self) -> usize {
         self.forgotten
     }
 
-    /// Roughly how much memory the events take.
+    /// The estimated memory use of the retained events, in bytes.
     pub fn bytes(&self) -> usize {
         self.bytes
     }
 
+    /// Returns the event at a position; `None` if it is out of range or discarded.
     pub fn get(&self, position: usize) -> Option<&Event> {
         let at = position.checked_sub(self.forgotten)?;
         self.chunks.get(at / CHUNK)?.events.get(at % CHUNK)
     }
 
-    /// The events from this position on.
+    /// Iterates over the retained events from `position` on.
     pub fn from(&self, position: usize) -> impl DoubleEndedIterator<Item = &Event> + '_ {
         let at = position.saturating_sub(self.forgotten);
         (at / CHUNK..self.chunks.len()).flat_map(move |index| {
@@ -108,7 +114,7 @@ impl Trace {
         })
     }
 
-    /// The position of the first event at or after this time.
+    /// Returns the position of the first event at or after `time`.
     pub fn at(&self, time: Time) -> usize {
         let ends_before = |chunk: &Arc<Chunk>| chunk.events.last().is_some_and(|e| e.at < time);
         let index = self.chunks.partition_point(ends_before);
@@ -119,20 +125,21 @@ impl Trace {
         self.forgotten + index * CHUNK + within
     }
 
-    /// Where the event of this name lies, if it is kept.
+    /// Returns the position of the event with this ID, if it is retained.
     pub fn position(&self, id: EventId) -> Option<usize> {
-        // Chunks are few, and an owner may be silent in many: walk back from the last.
+        // Chunks are few, and an owner may be absent from many, so search linearly from the end.
         let begun = |chunk: &Arc<Chunk>| chunk.first_of(id.owner).is_some_and(|n| n <= id.count);
         let index = self.chunks.iter().rposition(begun)?;
         let within = self.chunks[index].events.iter().position(|event| event.id == id)?;
         Some(self.forgotten + index * CHUNK + within)
     }
 
+    /// Returns the event with this ID, if it is retained.
     pub fn find(&self, id: EventId) -> Option<&Event> {
         self.get(self.position(id)?)
     }
 
-    /// Goes back to an earlier length: what came later has not happened.
+    /// Removes all events from the position `len` on.
     pub fn truncate(&mut self, len: usize) {
         let keep = len.saturating_sub(self.forgotten);
         self.chunks.truncate(keep.div_ceil(CHUNK));
@@ -145,7 +152,7 @@ impl Trace {
         self.bytes = self.chunks.iter().map(|chunk| chunk.bytes).sum();
     }
 
-    /// Forgets whole chunks, the oldest first, until the rest fits; the last one stays.
+    /// Discards the oldest whole chunks until at most `bytes_max` remain; the last chunk is kept.
     pub fn fit(&mut self, bytes_max: usize) {
         let mut drop = 0;
         while self.bytes > bytes_max && drop + 1 < self.chunks.len() {
@@ -154,7 +161,7 @@ impl Trace {
             drop += 1;
         }
         for chunk in self.chunks.drain(..drop) {
-            // A copy of the trace may still have it.
+            // A clone of the trace may still share the chunk.
             if let Ok(chunk) = Arc::try_unwrap(chunk) {
                 self.spare = chunk.events;
                 self.spare.clear();
@@ -164,7 +171,7 @@ impl Trace {
 }
 
 impl Chunk {
-    /// Adds an event; how much memory it takes.
+    /// Appends an event and returns its size in bytes.
     fn push(&mut self, event: Event) -> usize {
         if self.events.capacity() == 0 {
             self.events.reserve_exact(CHUNK);

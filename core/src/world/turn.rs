@@ -1,17 +1,16 @@
-//! The turns of a process that goes on after it has stood still.
+//! The event loop iterations of a process that resumes after being paused or busy.
 //!
-//! The problem: while a process is paused or busy, its timer falls due and a lot arrives. In which
-//! order it takes that in decides what it believes next.
+//! While a process is paused or busy, its timer becomes due and inputs accumulate. The order in
+//! which it handles them determines its next view of the cluster.
 //!
-//! The rule (Redis 7.0, `ae.c: aeProcessEvents`; seen with strace): first the timer, since a wait
-//! that a signal ends brings nothing to read. Then one connection after the other, in the order in
-//! which the first thing came on each, as much as is there. New connections are accepted in the
-//! same turn, and read in the next. What the cluster asks for (an election, the state, nodes.conf)
-//! is done once, at the end of a turn; what that leaves to do (an election that need not wait) is
-//! done in the next, which follows at once.
+//! As in Redis 7.0 (`ae.c: aeProcessEvents`; confirmed with strace), the timer runs first, because
+//! a poll interrupted by a signal returns no readable sockets. Then each connection is drained in
+//! turn, in the order in which they first became readable. New connections are accepted in that
+//! iteration and read in the next. Deferred cluster work (an election, the state update,
+//! nodes.conf) runs once at the end of an iteration; any work that this leaves (an election without
+//! delay) runs in the next, which follows immediately.
 //!
-//! How we differ: a process that did not stand still takes in one thing at a time, and each is a
-//! turn of its own.
+//! Difference from Redis: a process that was not stopped handles one input per iteration.
 
 use super::World;
 use super::actor::{Missed, Server, Waiting};
@@ -21,10 +20,10 @@ use super::trace::Trace;
 use crate::node::{Input, Left, Node, Service};
 use crate::words::{ActorId, ConnId, EventId, Span};
 
-/// How long a turn takes: hardly any time, but some.
+/// The duration of an event loop iteration: minimal, but not zero.
 const TURN: Span = Span::from_micros(1);
 
-/// What a process looks at in a turn: a connection, or one of its two listening ports.
+/// A file descriptor polled by the event loop: a connection, or one of the two listening ports.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Source {
     Port(Service),
@@ -41,7 +40,7 @@ impl Source {
 }
 
 impl World {
-    /// A process that runs again takes in what it has missed.
+    /// Handles the deferred tick and inputs of a resumed process.
     pub(super) fn catch_up(&mut self, by: By, missed: Missed, trace: &mut Trace) {
         let actor = by.0;
         if missed.tick
@@ -56,8 +55,8 @@ impl World {
         }
     }
 
-    /// The loop of a process turns again, since this event has left it more to do; what it says
-    /// then is said later than what it said before.
+    /// Schedules another event loop iteration, for work left by the event `because`. Its output is
+    /// sent strictly later than the current iteration's.
     pub(super) fn want_turn(&mut self, actor: ActorId, because: Option<EventId>) {
         let at = self.now() + TURN;
         let Some(server) = self.server_mut(actor) else { return };
@@ -66,14 +65,16 @@ impl World {
         self.queue.push(at, Due::Turn { actor, incarnation });
     }
 
-    /// One that stands still by now will do what is left when it goes on.
+    /// Runs a scheduled iteration. A process that is paused or busy by now does the work when it
+    /// resumes.
     pub(super) fn turn_again(&mut self, actor: ActorId, incarnation: u32, trace: &mut Trace) {
         let server = self.server(actor).filter(|server| server.incarnation == incarnation);
         let Some(server) = server.filter(|server| server.is_running()) else { return };
         self.let_sleep((actor, server.left_by), trace);
     }
 
-    /// One turn. If something in it ends the process or keeps it busy, the rest has to wait.
+    /// Runs one iteration over `inputs`. If the process exits or becomes busy, the rest are dropped
+    /// or deferred.
     fn take_turn(&mut self, (actor, mut because): By, inputs: Vec<Waiting>, trace: &mut Trace) {
         for waiting in inputs {
             if !self.is_running(actor) {
@@ -95,8 +96,8 @@ impl World {
     }
 }
 
-/// What is read in the first turn, source by source, and what in the second: that which came on
-/// connections that are accepted in the first.
+/// Splits inputs into two iterations, each grouped by source. The second has the inputs on
+/// connections accepted in the first.
 fn turns(inbox: impl IntoIterator<Item = Waiting>) -> [Vec<Waiting>; 2] {
     let mut accepted = Vec::new();
     let mut turns = [Vec::new(), Vec::new()];
@@ -111,7 +112,7 @@ fn turns(inbox: impl IntoIterator<Item = Waiting>) -> [Vec<Waiting>; 2] {
     turns.map(by_source)
 }
 
-/// The same, source by source, in the order in which each first appears.
+/// Groups inputs by source, in order of first appearance.
 fn by_source(inputs: Vec<Waiting>) -> Vec<Waiting> {
     let mut sources: Vec<Source> = Vec::new();
     let mut ranked: Vec<(usize, Waiting)> = Vec::with_capacity(inputs.len());
@@ -151,7 +152,7 @@ mod tests {
         Waiting { input, peer: None, cause: None }
     }
 
-    /// The connections of each turn, in the order in which they are looked at.
+    /// Returns the connection of each input, per iteration, in handling order.
     fn conns(inbox: Vec<Waiting>) -> [Vec<u32>; 2] {
         let name = |waiting: &Waiting| waiting.input.conn().map_or(0, |conn| conn.0);
         turns(inbox).map(|turn| turn.iter().map(name).collect())

@@ -1,52 +1,56 @@
-//! What a step waits for, while time passes.
+//! The waiting phase of a step.
 //!
-//! Most steps are done at once. `run` waits for a moment, `run until` for a condition, a command
-//! for its reply. The waiting is apart from the doing, so that whoever drives the world can stop in
-//! the middle of it (to keep a checkpoint, to show a moment, to let a page breathe) and go on
-//! later: a run in slices is the same run.
+//! Most steps complete immediately. `run` waits for a time, `run until` for a condition, and a
+//! command for its reply. Waiting is separate from applying the step, so that the caller can
+//! suspend it (to take a checkpoint, show a state, or yield to the browser) and continue later.
+//! Slicing a run this way does not change it.
 
 use super::condition::Condition;
 use super::event::EventKind;
 use super::{Trace, World};
 use crate::words::{ActorId, EventId, Time};
 
-/// A step that was begun.
+/// A step that has been applied but may still be waiting.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Begun {
     /// The event of the step.
     pub event: EventId,
+    /// The condition that completes the step.
     pub waits: Waits,
 }
 
-/// What a step that was begun waits for.
+/// The condition that completes an applied step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Waits {
+    /// The step is already complete.
     ForNothing,
-    /// The client's last word on all that it was asked, at most until then.
+    /// Waits until the client has no pending commands, at most until `limit`.
     ForReply {
         client: ActorId,
         limit: Time,
     },
+    /// Waits until `limit`.
     ForTime {
         limit: Time,
     },
+    /// Waits until the condition holds, at most until `limit`.
     ForCondition {
         condition: Condition,
         limit: Time,
     },
 }
 
-/// How far the waiting came.
+/// The reason a wait returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Waited {
-    /// What was waited for is there, or the limit is.
+    /// The step completed or reached its limit.
     ToTheEnd,
-    /// The step still waits; the clock shows the moment at which it was to stop.
+    /// The step is still waiting; the clock is at the requested stop time.
     ToTheStop,
 }
 
 impl World {
-    /// Lets time pass until the step has what it waits for, but not beyond `stop`.
+    /// Runs the simulation until the step completes, but not beyond `stop`.
     pub fn wait(&mut self, begun: &Begun, stop: Time, trace: &mut Trace) -> Waited {
         let limit = match begun.waits {
             Waits::ForNothing => return Waited::ToTheEnd,
@@ -79,7 +83,8 @@ impl World {
         }
     }
 
-    /// The limit has come. Only a condition was waited for in vain; a reply may still come.
+    /// Handles a step reaching its limit. Only an unmet condition is reported, since a reply may
+    /// still arrive.
     fn end_in_vain(&mut self, begun: &Begun, trace: &mut Trace) {
         if let Waits::ForCondition { condition, .. } = &begun.waits {
             let hint = format!("{condition} did not come true in time");

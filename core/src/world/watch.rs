@@ -1,12 +1,12 @@
-//! The watch: where the world looks at itself after every event.
+//! The invariant and hazard checker, which runs after every event.
 //!
-//! Nodes notice what happens to them; only the world sees all of them at once. After each input of
-//! a node the watch asks the invariants, and at the few moments at which a hazard may come true (a
-//! promotion, a resync, a restart, an answer to the workload) it asks the hazards. A hazard becomes
-//! an event, caused by what brought it about; a broken invariant is kept for the caller to judge.
+//! Only the world sees all nodes at once. It checks the invariants after each input to a node, and
+//! checks for hazards at the few points where one can arise (a promotion, a resync, a restart, a
+//! reply to the workload). A hazard becomes an event, caused by its trigger; an invariant violation
+//! is stored for the caller.
 //!
-//! All of it takes constant time for each event: who replicates whom is remembered by actor, and a
-//! master is compared with another one only after a promotion has taken slots from it.
+//! The checks take constant time per event: each replica's master is cached by actor, and two
+//! masters are compared only after a promotion has taken slots from one of them.
 
 pub mod agreement;
 pub mod hazard;
@@ -31,68 +31,69 @@ use locks::Locks;
 use lost_writes::writes_at;
 use replica_reads::{Outdated, ReplicaReads};
 
-/// What the watch remembers.
+/// The state of the invariant and hazard checks.
 #[derive(Clone, Debug, Default)]
 pub struct Watch {
     invariants: Invariants,
     hazards: Hazards,
     locks: Locks,
     replica_reads: ReplicaReads,
-    /// The first of each name.
+    /// The first violation of each invariant.
     broken: Vec<Broken>,
-    /// By actor; clients have empty ones.
+    /// The per-server state, indexed by actor; unused for clients.
     seats: Vec<Seat>,
-    /// The writes that counted at a node whose process is being replaced.
+    /// The acknowledged writes held by a node whose process is being replaced.
     had: Vec<KeyNumber>,
 }
 
-/// What the watch remembers of one server.
+/// The checker's state for one server.
 #[derive(Clone, Copy, Debug, Default)]
 struct Seat {
     id: Option<NodeId>,
     incarnation: u32,
-    /// The node that it replicates.
+    /// The actor of the node's master.
     source: Option<ActorId>,
-    /// Who has taken slots from it that it may still serve.
+    /// The new master that has taken slots which this node may still serve.
     outranked_by: Option<ActorId>,
-    /// How it stood when the invariants were last asked.
+    /// The node's epochs and offsets at the last invariant check.
     stance: Option<Stance>,
 }
 
 impl World {
-    /// The invariants that were broken so far, the first of each name. It must stay empty.
+    /// The invariant violations so far, the first of each invariant. Empty in a correct run.
     pub fn broken(&self) -> &[Broken] {
         &self.watch.broken
     }
 
-    /// What is known of hazards so far.
+    /// The state of hazard detection, including the writes known to be lost.
     pub fn hazards(&self) -> &Hazards {
         &self.watch.hazards
     }
 
-    /// Whether no node may still serve slots that are another one's.
+    /// Returns whether no node may still be serving slots that a new master has taken.
     pub(super) fn is_nobody_outranked(&self) -> bool {
         self.watch.seats.iter().all(|seat| seat.outranked_by.is_none())
     }
 
-    /// Whether all running nodes believe the same of slots, roles and epochs.
+    /// Checks that all running nodes agree on slots, roles and epochs.
     pub fn agreement(&self) -> Result<(), Disagreement> {
         self.agreement_but_for(&SlotSet::default())
     }
 
-    /// The same, whoever owns these slots.
+    /// Checks that all running nodes agree on slots, roles and epochs, ignoring the ownership of
+    /// `slots`.
     pub fn agreement_but_for(&self, slots: &SlotSet) -> Result<(), Disagreement> {
         let running = self.servers().filter(|(_, _, server)| server.is_running());
         agreement(running.map(|(actor, _, server)| Beliefs::of(actor, &server.node)), slots)
     }
 
-    /// A node or a client has noted something, which may bring a hazard about.
+    /// Records a node's fact or a client's note as an event, and runs the checks that it triggers.
     pub(super) fn note(&mut self, by: By, kind: EventKind, trace: &mut Trace) -> EventId {
         let moment = match &kind {
             EventKind::Fact(fact) => self.watch_fact(by.0, fact),
             EventKind::Client(note) => {
                 let stale = self.watch_read(by.0, note);
-                // Servers without a cluster each have a lock of their own.
+                // Standalone servers have separate keyspaces, so their locks are independent.
                 let is_cluster = self.setup.config.cluster_enabled.is_on();
                 let lock = || self.watch.locks.note(by.0, self.now(), note);
                 watch_note(note).or_else(|| is_cluster.then(lock)?).or(stale)
@@ -106,8 +107,8 @@ impl World {
         event
     }
 
-    /// Looks at a read from a replica. Programs outside are many clients under one name, so their
-    /// answers cannot be told apart.
+    /// Tracks reads from replicas. External clients share one actor, so their replies cannot be
+    /// matched and are skipped.
     fn watch_read(&mut self, client: ActorId, note: &ClientNote) -> Option<Moment> {
         if self.door.as_ref().is_some_and(|door| door.actor == client) {
             return None;
@@ -119,7 +120,7 @@ impl World {
         moment
     }
 
-    /// Looks at what a node has noted; the moment of a hazard, if it may be one.
+    /// Checks the invariants against a node's fact. Returns a hazard trigger if the fact is one.
     fn watch_fact(&mut self, actor: ActorId, fact: &Fact) -> Option<Moment> {
         self.see(actor, Seen::Fact(fact));
         match fact {
@@ -134,12 +135,12 @@ impl World {
         }
     }
 
-    /// Remembers what a node has, before its process is replaced.
+    /// Records the acknowledged writes that a node holds, before its process is replaced.
     pub(super) fn watch_end(&mut self, actor: ActorId) {
         self.watch.had = writes_at(actor, self);
     }
 
-    /// Looks at a node that has taken an input in, and done what it had to do.
+    /// Runs the checks on a node after it has handled an input and its effects are performed.
     pub(super) fn watch_server(&mut self, (actor, cause): By, trace: &mut Trace) {
         let Some(server) = self.server(actor) else { return };
         let (id, incarnation) = (server.node.id(), server.incarnation);
@@ -167,7 +168,7 @@ impl World {
         }
     }
 
-    /// Asks the invariants how a node stands, unless it stands as before.
+    /// Checks the invariants on a node's epochs and offsets, if they have changed.
     fn watch_stance(&mut self, actor: ActorId) {
         let offsets = self.offsets(actor);
         let Some(Server { node, .. }) = self.server(actor) else { return };
@@ -178,7 +179,7 @@ impl World {
         }
     }
 
-    /// Records the hazards that come true at this moment.
+    /// Records the hazards that a trigger reveals.
     fn watch_moment(&mut self, moment: Moment, cause: Option<EventId>, trace: &mut Trace) {
         let none = Ledger::default();
         let mut hazards = std::mem::take(&mut self.watch.hazards);
@@ -192,7 +193,7 @@ impl World {
         }
     }
 
-    /// Marks all whose slots a new master has taken.
+    /// Marks the masters whose slots the newly promoted `owner` has taken.
     fn outrank(&mut self, owner: ActorId) {
         let Some(Server { node: heir, .. }) = self.server(owner) else { return };
         let others = self.servers().filter(|&(actor, _, _)| actor != owner);
@@ -205,7 +206,8 @@ impl World {
         }
     }
 
-    /// A node whose slots were taken does something: either it knows by now, or there are two.
+    /// Checks a superseded master: clears the mark if it has stepped down, or reports two masters
+    /// if both serve.
     fn watch_outranked(&mut self, (actor, cause): By, owner: ActorId, trace: &mut Trace) {
         let (Some(one), Some(other)) = (self.server(actor), self.server(owner)) else { return };
         let share = overlap(one.node.own_slots(), other.node.own_slots()).is_some();
@@ -229,8 +231,9 @@ impl World {
         }
     }
 
-    /// How far this node and the one whose stream it follows are. One that has turned to another
-    /// master may be ahead of it until they have talked.
+    /// Returns the replication offsets of a connected replica and its master, if they share a
+    /// replication ID. A replica that has just switched masters may be ahead until they
+    /// synchronise.
     fn offsets(&mut self, actor: ActorId) -> Option<Offsets> {
         let node = &self.server(actor)?.node;
         if !node.replication().is_connected() {
@@ -261,7 +264,7 @@ impl World {
     }
 }
 
-/// Looks at what a client has noted; the moment of a hazard, if it may be one.
+/// Returns the hazard trigger for a workload note, if it is one.
 fn watch_note(note: &ClientNote) -> Option<Moment> {
     match *note {
         ClientNote::WriteAcknowledged { by, key, value, .. } => {

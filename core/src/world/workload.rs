@@ -1,14 +1,13 @@
-//! The workload: users that write and read by themselves.
+//! The workload: simulated clients that generate background reads and writes.
 //!
-//! The problem: what a fault costs shows only while somebody uses the cluster. The idea: a few
-//! cluster-aware clients share the keys between them, so that each key has one user and its values
-//! grow in the order in which they were written; a node that is silent holds up one of them, not
-//! all. Commands begin at a steady rate with a jitter of half an interval; one whose user is still
-//! busy is skipped, as a user with a bounded pool would have to.
+//! The cost of a fault shows only under load. A few cluster-aware clients partition the keys, so
+//! that each key has one writer and its values increase in write order, and an unresponsive node
+//! blocks only the clients that use it. Commands start at a steady rate with a jitter of half an
+//! interval. A command whose client is still busy is skipped, as with a bounded connection pool.
 //!
-//! Each command ends in one note (acknowledged, answered, or not), and what the clients notice of
-//! redirects and failures is passed on. The single round trips are not: at hundreds a second they
-//! would drown everything else.
+//! Each command ends in one note (acknowledged, answered, or failed), and the clients' notes on
+//! redirects and failures are passed on. Individual round trips are not: at hundreds a second they
+//! would swamp the trace.
 
 use bytes::Bytes;
 
@@ -20,31 +19,34 @@ use super::step::ClientKind;
 use crate::data::Reply;
 use crate::words::{Dice, Span, Time};
 
-/// How many commands may be under way at once.
+/// The number of clients, and so of concurrent commands.
 const USERS: u32 = 4;
-/// A connection's number holds its user above this bit.
+/// The bit position of the client's index within a connection ID.
 const USER_SHIFT: u32 = 24;
 
-/// What the users do.
+/// The parameters of a workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Plan {
+    /// The mean number of commands started per second.
     pub rate_per_second: u32,
-    /// Keys are numbered from 0.
+    /// The number of keys, which are numbered from 0.
     pub keys: u32,
-    /// Of a hundred commands, so many are writes.
+    /// The share of commands that are writes, in percent.
     pub writes_percent: u32,
 }
 
-/// The users, what they are doing, and what they were promised.
+/// The load generator: its clients, their pending commands, and the ledger of acknowledged writes.
 #[derive(Clone, Debug)]
 pub struct Workload {
+    /// The current parameters.
     plan: Plan,
     dice: Dice,
     users: Vec<User>,
-    /// When the next command begins; `None` once the workload is stopped.
+    /// The start time of the next command; `None` once the workload is stopped.
     next_at: Option<Time>,
     next_value: u64,
     skipped: u64,
+    /// The ledger of acknowledged writes.
     ledger: Ledger,
 }
 
@@ -66,19 +68,20 @@ enum What {
     Write {
         value: u64,
     },
-    /// `acknowledged` is the promise that held when the read began.
+    /// A GET; `acknowledged` is the key's newest acknowledged value when the read began.
     Read {
         acknowledged: Option<u64>,
     },
 }
 
 impl Workload {
-    /// From here on, users do other things.
+    /// Reseeds the workload's RNG with `fate`.
     pub fn turn_dice(&mut self, fate: u64) {
         self.dice.turn(fate);
     }
 
-    /// Users that know the nodes `via` and begin at `now`.
+    /// Creates a workload that starts at `now`, with the seed nodes `via`. Panics if `via` is
+    /// empty.
     pub fn new(plan: Plan, via: &[Endpoint], dice: Dice, now: Time) -> Workload {
         assert!(!via.is_empty(), "a workload needs a node to begin with");
         let client = |number: usize| Client::new(ClientKind::Aware, via[number % via.len()]);
@@ -100,13 +103,13 @@ impl Workload {
         self.plan
     }
 
-    /// Goes on with another plan; the promises stay.
+    /// Restarts the workload with new parameters; the ledger is kept.
     pub fn change(&mut self, plan: Plan, now: Time) {
         self.plan = plan;
         self.next_at = Some(now);
     }
 
-    /// Begins nothing new; what is under way ends by itself.
+    /// Stops issuing commands; pending ones still complete.
     pub fn stop(&mut self) {
         self.next_at = None;
     }
@@ -115,18 +118,19 @@ impl Workload {
         &self.ledger
     }
 
-    /// How many commands were not begun because their user was busy.
+    /// The number of commands skipped because their client was busy.
     pub fn skipped(&self) -> u64 {
         self.skipped
     }
 
-    /// When it wants a [`ClientInput::Wake`]; an early one does no harm.
+    /// The time at which the workload next needs a [`ClientInput::Wake`]. Early wake-ups are
+    /// harmless.
     pub fn wakes_at(&self) -> Option<Time> {
         let users = self.users.iter().filter_map(|user| user.client.wakes_at());
         users.chain(self.next_at).min()
     }
 
-    /// Takes one input in; what the users do about it is appended to `out`.
+    /// Handles one input and appends the resulting effects to `out`.
     pub fn handle(&mut self, now: Time, mut input: ClientInput, out: &mut Vec<ClientEffect>) {
         let conn = match &mut input {
             ClientInput::Ask(_) => return,
@@ -158,7 +162,7 @@ impl Workload {
         }
     }
 
-    /// Begins one command, if the user of its key is free.
+    /// Starts a random command, unless the client for its key is busy.
     fn begin(&mut self, now: Time, out: &mut Vec<ClientEffect>) {
         let key = self.dice.below(u64::from(self.plan.keys)) as KeyNumber;
         let is_write = self.dice.below(100) < u64::from(self.plan.writes_percent);
@@ -266,7 +270,7 @@ mod tests {
         Endpoint::new(std::net::Ipv4Addr::LOCALHOST, 7000)
     }
 
-    /// One server that owns all slots, keeps what it is told, and answers at once.
+    /// Runs a workload against one mock server that owns all slots and replies immediately.
     fn run(seed: u64, until: Time) -> (Workload, Vec<ClientNote>) {
         let dice = Dice::new(seed, "workload", 0);
         let mut workload = Workload::new(PLAN, &[node()], dice, Time::ZERO);

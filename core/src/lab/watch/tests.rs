@@ -1,4 +1,4 @@
-//! Who watches sees the present, goes back, tries something, and disturbs nobody.
+//! Tests of watching a served cluster: live view, rewinding, and isolated branches.
 
 use bytes::Bytes;
 
@@ -10,7 +10,7 @@ use crate::words::ConnId;
 use crate::world::step::{Port, Step};
 use crate::world::{Level, Outside, Setup, session::Budget};
 
-/// A served cluster, and somebody who watches it.
+/// A test front end: a served cluster and a lab that watches it.
 struct Front {
     session: Session,
     lab: Lab,
@@ -28,7 +28,7 @@ impl Front {
         front
     }
 
-    /// What a front end does with an ask.
+    /// Handles a request the way a front end does.
     fn ask(&mut self, ask: Ask) -> Answer {
         if self.lab.is_for_served(&ask) {
             if let Ask::Do { line } = &ask {
@@ -56,7 +56,7 @@ impl Front {
         self.shown(Ask::Show).live.expect("it is watched").view
     }
 
-    /// A real client asks the wrong node.
+    /// Sends a command to the wrong node from an external client.
     fn call(&mut self) {
         let conn = ConnId(self.conns);
         self.conns += 1;

@@ -1,4 +1,4 @@
-//! Reading a goal: the task, then lines `KEY: VALUE`.
+//! Parser for `goal` blocks: the task, then `KEY: VALUE` lines.
 
 use crate::words::{Span, TextError, nearest};
 use crate::world::condition::Condition;
@@ -14,24 +14,24 @@ use crate::lesson::names::Names;
 use crate::lesson::predict::{Counter, read_counter};
 use crate::lesson::spacing::push_line;
 
-/// What has been read of a goal so far.
+/// A partially parsed goal.
 #[derive(Default)]
 struct Draft<'a> {
     task: Vec<&'a str>,
-    /// The key of the last line that had one; lines below it that are indented belong to it.
+    /// The most recent key; indented lines continue its value.
     key: Option<&'static str>,
     tools: Option<Vec<Tool>>,
     budget: Option<Budget>,
     wanted: Vec<(Row<'a>, Wanted)>,
     hints: Vec<String>,
     solution: Vec<(Row<'a>, Counter)>,
-    /// Whether a line with a key could not be read, so that what it said is not missing.
+    /// Whether a keyed line failed to parse. Suppresses errors about missing keys.
     is_broken: bool,
 }
 
 type Read = for<'a> fn(&mut Draft<'a>, Row<'a>, &'a str) -> Result<(), TextError>;
 
-/// What may stand before a colon, and what reads the text after it; columns count from there.
+/// The keys of a goal, each with the parser of its value. Error columns are relative to the value.
 const KEYS: &[(&str, Read)] = &[
     ("tools", read_tools),
     ("faults", |draft, row, text| read_budget(draft, row, text, Unit::Faults)),
@@ -78,7 +78,7 @@ fn read_row<'a>(draft: &mut Draft<'a>, row: Row<'a>, findings: &mut Findings) {
     }
 }
 
-/// A word before a colon that was meant to be a key.
+/// Returns an error if `word`, the text before a colon, is `par` or looks like a misspelled key.
 fn wrong_key(text: &str, word: &str) -> Option<TextError> {
     let length = word.chars().count();
     let is_key = length < text.chars().count() && word.bytes().all(|b| b.is_ascii_lowercase());
@@ -91,7 +91,8 @@ fn wrong_key(text: &str, word: &str) -> Option<TextError> {
     Some(TextError::new(1, length, format!("unknown key `{word}`"), help))
 }
 
-/// An indented line goes on with a hint, or with the answer that is wanted.
+/// Appends an indented continuation line to the last hint or expected reply. Returns `false` if
+/// `row` is not one.
 fn go_on(draft: &mut Draft, row: Row) -> bool {
     let Row { number, text } = row;
     let indent = text.len() - text.trim_start_matches(' ').len();
@@ -161,7 +162,8 @@ fn read_wanted<'a>(draft: &mut Draft<'a>, row: Row<'a>, text: &'a str) -> Result
     Ok(())
 }
 
-/// The mistake in `A and B`. These words may also be in an answer, so one side must be a state.
+/// Returns an error for joined conditions such as `A and B`. A reply may contain these words too,
+/// so one side must parse as a state.
 fn joined_conditions(text: &str) -> Option<TextError> {
     const ALL: &str = "write one `when:` line for each; all of them must be true at one moment";
     const ANY: &str = "keep one of them: a goal cannot have alternatives";
@@ -176,7 +178,7 @@ fn joined_conditions(text: &str) -> Option<TextError> {
     })
 }
 
-/// `CONDITION`, or `CONDITION for SPAN`.
+/// Parses `CONDITION` or `CONDITION for DURATION`.
 fn read_state(text: &str) -> Result<What, TextError> {
     let Some((condition, span)) = text.rsplit_once(" for ") else {
         return Ok(What::State { condition: Condition::parse(text)?, held: Span::ZERO });
@@ -191,7 +193,7 @@ fn read_state(text: &str) -> Result<What, TextError> {
     Ok(What::State { condition: condition_read, held })
 }
 
-/// `[PROMPT] COMMAND answers OUTPUT`.
+/// Parses `[PROMPT] COMMAND answers OUTPUT`.
 fn read_answer(row: Row, asked: &str, answer: &str) -> Result<What, TextError> {
     let any_client = "> ";
     let (line, lead) = match Line::has_prompt(asked) {
@@ -260,7 +262,7 @@ fn ports_of(what: &What) -> Vec<crate::world::step::Port> {
     }
 }
 
-/// What the parts of a goal say to each other.
+/// Checks that a goal's tools, budget and solution are consistent.
 fn check(goal: &Goal, findings: &mut Findings) {
     let is_command = |tool: &&Tool| matches!(tool, Tool::Command(_));
     if let (Unit::Faults, Some(tool)) = (goal.budget.unit, goal.tools.iter().find(is_command)) {

@@ -1,4 +1,4 @@
-//! Tools: what a goal allows, and what is always allowed.
+//! Goal tools: the steps that a goal allows, and those that are always allowed.
 
 use std::fmt;
 
@@ -10,10 +10,12 @@ use crate::node::spec_of;
 use crate::words::{TextError, nearest};
 use crate::world::step::{Line, Step, VERBS};
 
-/// A verb such as `kill`, or the first words of a command such as `CLUSTER SETSLOT`.
+/// An action that a goal allows: a verb such as `kill`, or a command such as `CLUSTER SETSLOT`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Tool {
+    /// A step verb, in lowercase.
     Verb(String),
+    /// A command name and optional subcommand, in uppercase.
     Command(Vec<String>),
 }
 
@@ -27,7 +29,7 @@ impl fmt::Display for Tool {
 }
 
 impl Tool {
-    /// Reads a tool. Verbs are written in small letters; columns count from its first letter.
+    /// Parses a tool. Verbs must be lowercase; error columns are relative to `text`.
     pub(super) fn parse(text: &str) -> Result<Tool, TextError> {
         let wrong = |message: String, help: String| {
             Err(TextError::new(1, text.chars().count(), message, help))
@@ -59,7 +61,7 @@ impl Tool {
     }
 }
 
-/// Whether there is a command of this name, or one that has subcommands.
+/// Whether `words` name a command, a subcommand or a container command.
 fn is_command(words: &[String]) -> bool {
     let args: Vec<Bytes> = words.iter().map(|word| Bytes::from(word.clone())).collect();
     let spec = spec_of(&args);
@@ -72,7 +74,8 @@ fn is_family(name: &str) -> bool {
     crate::node::specs_ever().any(|spec| spec.name.split_once('|').is_some_and(is_of_it))
 }
 
-/// Whether a call begins with these words. A command and its subcommand may be in any case.
+/// Whether the command `args` starts with `words`. Command and subcommand names are
+/// case-insensitive.
 pub(super) fn begins_with(args: &[Bytes], words: &[String]) -> bool {
     let names = spec_of(args).map_or(1, |spec| spec.name.split('|').count());
     let is_said = |(at, word): (usize, &String)| {
@@ -82,7 +85,7 @@ pub(super) fn begins_with(args: &[Bytes], words: &[String]) -> bool {
     args.len() >= words.len() && words.iter().enumerate().all(is_said)
 }
 
-/// Whether a verb changes nothing in the world, or only lets time pass.
+/// Whether the verb in `example` is always allowed, because it only reads or advances time.
 fn is_free_verb(example: &str) -> bool {
     match Line::parse(example) {
         Ok(Line::Step(step)) => only_looks(&step),
@@ -90,7 +93,7 @@ fn is_free_verb(example: &str) -> bool {
     }
 }
 
-/// Whether a step lets time pass, makes a client, or sends a command that changes nothing.
+/// Whether `step` is free: it advances time, creates a client, or sends a read-only command.
 pub(super) fn only_looks(step: &Step) -> bool {
     const CHANGES: [Flags; 3] = [Flags::WRITE, Flags::ADMIN, Flags::MAY_REPLICATE];
     match step {

@@ -1,4 +1,4 @@
-//! The runner within a prediction: question, mark, step, verdict, counter-runs.
+//! The runner's state machine for a prediction: question, mark, step, verdict, counter-runs.
 
 use serde::{Deserialize, Serialize};
 
@@ -13,11 +13,11 @@ use super::{CounterRun, Mode, Observation, Progress, RunnerAsk};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Question {
     stage: Stage,
-    /// What the learner chose; the first option in a test.
+    /// The index of the option that the learner chose; 0 in a test.
     chosen: usize,
-    /// What the step printed on the lesson's own run.
+    /// The step's output on the lesson's main run.
     got: Vec<String>,
-    /// The option that matches it.
+    /// The index of the option that matches `got`.
     right: Option<usize>,
     counter: Option<CounterRun>,
     can_fork: bool,
@@ -30,7 +30,7 @@ pub(super) struct Question {
 enum Stage {
     Ask,
     Mark,
-    /// The question's step, on the lesson's own run.
+    /// The question's step, on the lesson's main run.
     Step,
     Verdict,
     Fork(usize),
@@ -91,7 +91,8 @@ impl Question {
         }
     }
 
-    /// Moves on by an observation; whether it fits. Of the progress, only ids and findings change.
+    /// Advances by `observation`; returns `false` if it does not fit. Changes only the ids and
+    /// findings of `progress`.
     pub fn take(
         &mut self,
         predict: &Predict,
@@ -144,7 +145,7 @@ impl Question {
         true
     }
 
-    /// Compares what the step printed with every option.
+    /// Matches the step's output against every option and records the findings.
     fn judge(&mut self, predict: &Predict, got: &[String], progress: &mut Progress) {
         let Progress { ids, findings, .. } = progress;
         let got = trimmed(got).to_vec();
@@ -199,7 +200,7 @@ impl Question {
         }
     }
 
-    /// The next counter-run to check, from this option on.
+    /// Returns the stage that starts the first counter-run at or after option `first`, or `Over`.
     fn counter_from(&self, predict: &Predict, first: usize) -> Stage {
         let mut options = first..predict.options.len();
         match options.find(|&option| self.has_counter(predict, option)) {
@@ -213,7 +214,7 @@ impl Question {
         self.can_fork && choice.is_some_and(|choice| !choice.counters.is_empty())
     }
 
-    /// Whether this can be the progress of that question.
+    /// Whether this state is valid for `predict`.
     pub fn fits(&self, predict: &Predict) -> bool {
         let is_option = |option: usize| option < predict.options.len();
         let is_stage = match self.stage {

@@ -1,7 +1,7 @@
-//! A file for Docker Compose.
+//! Export of a cluster as a Docker Compose file.
 //!
-//! Nodes speak to each other by addresses, which are fixed here. Clients hear names, because not
-//! every system lets them reach the addresses of containers.
+//! Nodes reach each other by fixed IP addresses. Clients are given hostnames, because container
+//! addresses are not reachable on every system.
 
 use super::founding::{self, Founding};
 use super::indented;
@@ -11,18 +11,19 @@ use super::secrets::{ADMIN, AUTHORITY, OF_NODES};
 const FILE: &str = include_str!("compose.yaml");
 const NODE: &str = include_str!("compose_node.yaml");
 
-/// Where Compose puts secrets.
+/// The directory in which Compose mounts secrets.
 const SECRETS: &str = "/run/secrets";
 
-/// From where clients come; nodes tell them addresses that they can reach.
+/// The location of the clients, which determines the addresses that nodes announce.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Clients {
-    /// Programs on the same machine.
+    /// Clients run on the Docker host.
     Host,
-    /// Other services in the same file.
+    /// Clients are other services in the same Compose file.
     Services,
 }
 
+/// Renders the Compose file for a plan.
 pub fn write(plan: &Plan, clients: Clients) -> String {
     let places = plan.ports().enumerate();
     let places = places.map(|(index, port)| format!("{}:{port}", address(index))).collect();
@@ -45,7 +46,7 @@ pub fn write(plan: &Plan, clients: Clients) -> String {
         .replace("NODES\n", &nodes.collect::<String>())
         .replace("NETWORK", network)
         .replace("VOLUMES\n", &volumes.collect::<String>())
-        // Compose takes one dollar sign for a variable of its own.
+        // Compose interpolates a single `$`, so it is doubled.
         .replace("FORM\n", &indented(&founding.script().replace('$', "$$"), 8));
     file = plan.name_image(&file);
     if plan.secrets.is_none() {
@@ -60,7 +61,7 @@ pub fn write(plan: &Plan, clients: Clients) -> String {
     file
 }
 
-/// By which names and addresses clients and nodes find the nodes.
+/// Returns all hostnames and addresses of the nodes, for the TLS certificate.
 pub fn names(count: usize, first_port: u16) -> Vec<String> {
     let ports = (usize::from(first_port)..).take(count);
     let usual = ["localhost", "127.0.0.1", "::1"].map(str::to_owned);

@@ -1,4 +1,4 @@
-//! The shell script that forms a cluster of empty nodes, for whatever starts them.
+//! The shell script that forms a cluster from empty nodes, shared by all deployment formats.
 
 use super::plan::Plan;
 use crate::words::SlotRange;
@@ -10,11 +10,12 @@ pub const IDENTITY: &str = "echo \"$1\"";
 
 pub struct Founding<'a> {
     pub plan: &'a Plan,
-    /// Where each node is, as `HOST:PORT`.
+    /// The address of each node, as `HOST:PORT`.
     pub places: Vec<String>,
-    /// Shell code that prints the IP address of the host `$1`: CLUSTER MEET takes no names.
+    /// Shell code that prints the IP address of the host `$1`, since CLUSTER MEET does not accept
+    /// hostnames.
     pub resolve: &'a str,
-    /// The folder of the secrets.
+    /// The directory of the secrets.
     pub secrets: &'a str,
 }
 
@@ -39,7 +40,8 @@ impl Founding<'_> {
             .replace("ORDERS\n", &self.orders())
     }
 
-    /// A single node never knows another one, so it gets them at each start, and may have it all.
+    /// Returns the script lines that form the cluster. A single node never knows a peer, so it runs
+    /// them on every start, and may already have its slots and epoch.
     fn orders(&self) -> String {
         let nodes = || self.plan.shape.nodes.iter().zip(&self.places).enumerate();
         let mut lines = Vec::new();

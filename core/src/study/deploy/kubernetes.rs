@@ -1,29 +1,29 @@
-//! Resources for Kubernetes.
+//! Export of a cluster as Kubernetes resources.
 //!
-//! A pod gets another address whenever it starts, and a cluster whose nodes all have moved does not
-//! reconnect. So each node has a Service of its own, whose address stays, and announces that. A
-//! Service that is deleted and created again gets a new address: the Job then reconnects the nodes.
+//! A pod gets a new address on every start, and a cluster whose nodes have all moved does not
+//! reconnect. So each node has its own Service with a stable address, and announces that. A Service
+//! that is deleted and recreated gets a new address; the Job then reconnects the nodes.
 
 use super::founding::Founding;
 use super::indented;
 use super::plan::Plan;
 
 const RESOURCES: &str = include_str!("kubernetes.yaml");
-/// The Service of one node.
+/// The template for the Service of one node.
 const PLACE: &str = include_str!("kubernetes_place.yaml");
 
-/// Where pods find the secrets.
+/// The directory in which pods mount the secrets.
 const SECRETS: &str = "/secrets";
 
-/// The namespace in the certificate, if the resources name none.
+/// The namespace in the certificate when none is given.
 const DEFAULT_NAMESPACE: &str = "default";
 
-/// Resources without a namespace.
+/// Renders the resources without a namespace.
 pub fn write(plan: &Plan) -> String {
     write_in(plan, None)
 }
 
-/// Resources in a namespace, which must be a DNS label.
+/// Renders the resources in a namespace, which must be a DNS label.
 pub fn write_in(plan: &Plan, namespace: Option<&str>) -> String {
     let count = plan.shape.nodes.len();
     let founding = Founding {
@@ -33,7 +33,7 @@ pub fn write_in(plan: &Plan, namespace: Option<&str>) -> String {
         secrets: SECRETS,
     };
     let places = (0..count).map(|index| PLACE.replace("INDEX", &index.to_string()));
-    // Certificates name the nodes, for nobody knows their addresses yet.
+    // Certificates contain hostnames, because the addresses are not known yet.
     let [announced, mounted, given] = match plan.secrets {
         None => [""; 3],
         Some(_) => [
@@ -61,7 +61,7 @@ pub fn write_in(plan: &Plan, namespace: Option<&str>) -> String {
         .replace("BIND", "$(hostname -i) 127.0.0.1")
         .replace("PORT", "6379")
         .replace("FORM\n", &indented(&founding.script(), 4));
-    // Nothing is looked for in a key.
+    // Insert the secrets last, so that no template word is replaced inside a key.
     let resources = plan.name_image(&resources).replace("SECRET\n", &secret(plan));
     let Some(namespace) = namespace else { return resources };
     resources
@@ -69,7 +69,8 @@ pub fn write_in(plan: &Plan, namespace: Option<&str>) -> String {
         .replace("#   kubectl ", &format!("#   kubectl -n {namespace} "))
 }
 
-/// Shell code that sets `name` to the hostname to announce, which must be in the certificate.
+/// Returns shell code that sets `name` to the hostname to announce, which must be in the
+/// certificate.
 fn choose_hostname(namespace: &str) -> String {
     format!(
         r#"name="$own.{namespace}.svc"
@@ -81,13 +82,13 @@ fi
     )
 }
 
-/// The names for the certificate of [`write`].
+/// Returns the hostnames for the certificate used with [`write`].
 pub fn names(count: usize) -> Vec<String> {
     names_in(count, None)
 }
 
-/// The names for the certificate of [`write_in`]: each Service, from inside and outside its
-/// namespace.
+/// Returns the hostnames for the certificate used with [`write_in`]: each Service, as named inside
+/// and outside its namespace.
 pub fn names_in(count: usize, namespace: Option<&str>) -> Vec<String> {
     let namespace = namespace.unwrap_or(DEFAULT_NAMESPACE);
     let services = (0..count).map(|index| format!("hashslot-node-{index}"));

@@ -1,7 +1,7 @@
-//! Files that start a real cluster like a simulated one.
+//! Deployment files that start a real cluster with the topology of a simulated one.
 //!
-//! Each kind starts the same empty nodes, and lets the same script form them (`founding`). Their
-//! addresses stay the same, so the cluster survives a restart.
+//! Every format starts the same empty nodes and forms them with the same script. Node addresses are
+//! stable, so the cluster survives a restart.
 
 pub mod compose;
 mod founding;
@@ -13,10 +13,10 @@ pub mod shape;
 
 pub use plan::Plan;
 
-/// As many nodes as one network of Docker Compose has addresses for.
+/// The maximum number of nodes, limited by the addresses of one Docker Compose network.
 pub const NODES_MAX: usize = 200;
 
-/// A text as a block of YAML, or as the body of a function.
+/// Indents every non-empty line, for a YAML block or a shell function body.
 fn indented(text: &str, columns: usize) -> String {
     let line = |line: &str| match line {
         "" => "\n".to_owned(),

@@ -1,15 +1,17 @@
-//! What is to be built: the same for every kind of file.
+//! The deployment plan shared by all output formats.
 
 use super::shape::Shape;
 use crate::node::Version;
 
 use super::secrets::Secrets;
 
+/// A description of a real cluster to deploy: topology, binaries, image and secrets.
 pub struct Plan {
+    /// The topology of the cluster.
     pub shape: Shape,
-    /// The client of the server, with the options that it needs.
+    /// The command line of the server's CLI, with the TLS and user options that it needs.
     pub client: String,
-    /// What lets only the right ones in, if not everybody is.
+    /// The TLS and ACL files; `None` for an unsecured cluster.
     pub secrets: Option<Secrets>,
     server: &'static str,
     image: String,
@@ -26,7 +28,7 @@ fn programs(version: Version) -> [&'static str; 3] {
     }
 }
 
-/// How an open node listens, and one that only lets users in.
+/// The listening options of an unsecured node; `SECURE` has those for TLS and ACLs.
 const OPEN: &str = "--port PORT --bind BIND --protected-mode no";
 const SECURE: &str = "SECRETS/node.conf --port 0 --tls-port PORT --bind BIND \
                       --tls-cluster yes --tls-replication yes --tls-auth-clients no \
@@ -34,6 +36,7 @@ const SECURE: &str = "SECRETS/node.conf --port 0 --tls-port PORT --bind BIND \
                       --tls-key-file SECRETS/node.key --aclfile SECRETS/users.acl";
 
 impl Plan {
+    /// Creates a plan. `image` overrides the official image for the shape's server version.
     pub fn new(
         shape: Shape,
         first_port: u16,
@@ -47,22 +50,23 @@ impl Plan {
         Plan { shape, client, secrets, server, image, first_port }
     }
 
-    /// The port of each node, which is its name, too.
+    /// Iterates over the nodes' ports, which also serve as their names.
     pub fn ports(&self) -> impl Iterator<Item = usize> {
         (usize::from(self.first_port)..).take(self.shape.nodes.len())
     }
 
-    /// What a person types to reach the cluster, with the secrets in this folder.
+    /// Returns the shell command that connects to the cluster, given the directory of the secrets.
     pub fn reach(&self, options: &str, secrets: &str) -> String {
         let login = "REDISCLI_AUTH=\"$(cat SECRETS/admin.password)\" ";
         let login = if self.secrets.is_some() { login } else { "" };
         format!("{login}{}{options}", self.client).replace("SECRETS", secrets)
     }
 
-    /// A template with what all kinds of files say alike. The secrets are in this folder there.
+    /// Substitutes the variables common to all templates. `secrets` is the directory of the secrets
+    /// in the deployment.
     pub fn fill(&self, template: &str, secrets: &str) -> String {
         let listen = if self.secrets.is_some() { SECURE } else { OPEN };
-        // Data is written at once, and kept.
+        // AOF is on, so that data survives a restart.
         let settings = format!(
             "--cluster-enabled yes --cluster-node-timeout {} --appendonly yes",
             self.shape.node_timeout.millis()
@@ -76,7 +80,7 @@ impl Plan {
             .replace("SECRETS", secrets)
     }
 
-    /// Puts the image into a file. This comes last, because its name may contain any word.
+    /// Substitutes the image name. Call this last, because the name may contain any template word.
     pub fn name_image(&self, file: &str) -> String {
         file.replace("image: IMAGE\n", &format!("image: \"{}\"\n", self.image))
     }

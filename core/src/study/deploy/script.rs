@@ -1,4 +1,4 @@
-//! A shell script that starts the nodes as processes of this machine.
+//! Export of a cluster as a shell script that starts the nodes as local processes.
 
 use super::founding::{self, Founding};
 use super::indented;
@@ -6,13 +6,14 @@ use super::plan::Plan;
 
 const SCRIPT: &str = include_str!("script.sh");
 
-/// The script knows where its secrets are: beside itself.
+/// The shell expression for the secrets directory, which is next to the script.
 const SECRETS: &str = "\"$secrets\"";
 const HERE: &str = "secrets=\"$(cd \"$(dirname \"$0\")\" && pwd)/secrets\"
 REDISCLI_AUTH=\"$(cat \"$secrets/admin.password\")\"
 export REDISCLI_AUTH
 ";
 
+/// Renders the shell script for a plan.
 pub fn write(plan: &Plan) -> String {
     let ports: Vec<String> = plan.ports().map(|port| port.to_string()).collect();
     let places = ports.iter().map(|port| format!("127.0.0.1:{port}")).collect();

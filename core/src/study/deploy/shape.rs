@@ -1,35 +1,39 @@
-//! What a cluster is made of: who serves which slots, and who follows whom.
+//! The topology of a cluster: slot ownership and replication, independent of node names.
 //!
-//! The problem: the same cluster is told by a real node, by a simulated one, and by a lesson, and
-//! each has other names for its nodes. The idea: nodes are known by their places in one order, in
-//! which a lesson names them 7000 and up. Masters come first, by their first slot, and then
-//! those that have only replicas. The first replica of each follows in the same order, then the
-//! second ones. All other nodes come last.
+//! A real node, a simulated node and a lesson each name the same nodes differently. So nodes are
+//! identified by their index in a canonical order, which a lesson maps to ports from 7000 up.
+//! Masters come first, by their first slot, followed by slotless masters that have replicas. Then
+//! comes each master's first replica in the same order, then each second replica, and so on. All
+//! other nodes come last.
 
 use crate::node::{Belief, Opinion, Role, Version};
 use crate::words::{NodeId, SlotRange, Span};
 use crate::world::World;
 use crate::world::setup::slots_of;
 
-/// What somebody says of a node.
+/// One node, as described by a real or simulated node table.
 #[derive(Clone, Debug)]
 pub struct Known {
+    /// The node's ID.
     pub id: NodeId,
+    /// The ID of its master, if it is a replica.
     pub master: Option<NodeId>,
+    /// The slots that it serves.
     pub slots: Vec<SlotRange>,
+    /// Whether it is flagged FAIL.
     pub has_failed: bool,
 }
 
-/// A place in the order.
+/// A node's entry in the canonical order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Seat {
-    /// Who sits there, by its place among those that are known.
+    /// The node's index in the input list.
     pub known: usize,
-    /// The seat of its master.
+    /// The index of its master in the canonical order.
     pub master: Option<usize>,
 }
 
-/// Puts nodes into the order.
+/// Sorts nodes into the canonical order.
 pub fn seats(known: &[Known]) -> Vec<Seat> {
     let first_slot = |&index: &usize| known[index].slots.iter().map(|range| range.first).min();
     let is_followed = |one: &Known| {
@@ -57,24 +61,30 @@ pub fn seats(known: &[Known]) -> Vec<Seat> {
     order.map(|&index| Seat { known: index, master: master_of(index) }).collect()
 }
 
-/// A cluster, as far as one can build another one like it.
+/// The topology and settings needed to build a similar cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shape {
+    /// The server version.
     pub version: Version,
+    /// The `cluster-node-timeout`.
     pub node_timeout: Span,
-    /// In the order above.
+    /// The nodes in canonical order: masters by first slot, then replicas by rank.
     pub nodes: Vec<Node>,
 }
 
+/// One node of a topology.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Node {
+    /// The slots that the node serves.
     pub slots: Vec<SlotRange>,
-    /// By its place among the nodes.
+    /// The index of its master among the nodes, if it is a replica.
     pub master: Option<usize>,
+    /// Whether the node is flagged FAIL.
     pub has_failed: bool,
 }
 
 impl Shape {
+    /// Creates a topology from a node table, sorting the nodes into the canonical order.
     pub fn new(version: Version, node_timeout: Span, known: &[Known]) -> Shape {
         let node = |seat: Seat| {
             let Known { slots, has_failed, .. } = known[seat.known].clone();
@@ -83,13 +93,14 @@ impl Shape {
         Shape { version, node_timeout, nodes: seats(known).into_iter().map(node).collect() }
     }
 
-    /// The cluster of a simulated world, as its newest master sees it.
+    /// Returns a simulated cluster's topology as seen by the master with the greatest config epoch,
+    /// preferring running ones; `None` if no master has slots.
     pub fn of(world: &World) -> Option<Shape> {
         let serves = |node: &crate::node::Node| {
             node.is_master()
                 && node.beliefs().any(|one| one.id == node.id() && !one.slots.is_empty())
         };
-        // A master that was replaced may not know it, and its config epoch is lower.
+        // A replaced master may not know that it was replaced, but its config epoch is lower.
         let masters = world.servers().map(|(_, _, server)| server).filter(|it| serves(&it.node));
         let server = masters.max_by_key(|it| (it.is_running(), it.node.config_epoch()))?;
         let known = |belief: Belief| Known {
@@ -106,8 +117,8 @@ impl Shape {
         Some(Shape::new(world.setup().profile.version, node_timeout, &known))
     }
 
-    /// How many masters it has, and how many replicas each of them, if `redis-cli --cluster create`
-    /// would build it like this.
+    /// Returns the number of masters and of replicas per master, if `redis-cli --cluster create`
+    /// would produce this topology.
     pub fn evenly(&self) -> Option<(u16, u16)> {
         let masters = self.nodes.iter().filter(|node| !node.slots.is_empty()).count();
         let (masters, all) = (u16::try_from(masters).ok()?, u16::try_from(self.nodes.len()).ok()?);

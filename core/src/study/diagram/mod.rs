@@ -1,11 +1,11 @@
 //! A run as a space-time diagram: a lane for each node and client, and a row for each event.
 //!
-//! One event *happens before* another if a chain leads from it to the other: down a lane, and along
-//! messages (Lamport 1978). Only then can it have had an influence. What the person does, and what
-//! the world notices, has a lane, too. Nobody learns anything there, so only causes count.
+//! One event *happens before* another if a chain of lane order and messages leads from it to the
+//! other (Lamport 1978); only then can it have influenced it. The user's steps and the world's own
+//! events also have a lane, but it is not a process, so only explicit causes count there.
 //!
-//! A diagram has hundreds of thousands of rows, so a row is a few numbers, and each sentence is
-//! kept once. `sieve` chooses the rows that are shown.
+//! A diagram has hundreds of thousands of rows, so a row is a few integers and descriptions are
+//! interned. A filter selects the rows to show.
 
 mod sieve;
 
@@ -19,11 +19,13 @@ use crate::world::{EventKind, Session};
 
 pub use sieve::{Sieve, Topic};
 
-/// Of a longer run, the diagram has the end. No browser scrolls much further.
+/// The maximum number of rows; a longer run shows only its end. Browsers cannot scroll much
+/// further.
 const ROWS_MAX: usize = 500_000;
-/// The lane of the person and of the world.
+/// The lane of the user's steps and the world's events.
 const WORLD: u16 = 0;
 
+/// A space-time diagram of a run: one lane per actor and one row per event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Diagram {
     lanes: Vec<String>,
@@ -32,26 +34,32 @@ pub struct Diagram {
     left_out: usize,
 }
 
-/// One event.
+/// One event of a diagram.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Row {
-    /// Since the cluster has formed.
+    /// The time since cluster formation.
     pub elapsed: Span,
+    /// The index of the event's lane.
     pub lane: u16,
+    /// The event's category, for filtering.
     pub topic: Topic,
-    /// The row at the other end of its message: an earlier one if it arrives here.
+    /// The row at the other end of the message: the send for an arrival, and the arrival for a
+    /// send.
     pub partner: Option<u32>,
     cause: Option<u32>,
     sentence: u32,
 }
 
-/// How an event stands to the chosen one.
+/// The happens-before relation of an event to the selected one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Order {
+    /// The event happens before the selected one.
     Before,
+    /// The selected event itself.
     Chosen,
+    /// The selected event happens before this one.
     After,
-    /// Neither can know of the other.
+    /// Neither event happens before the other.
     Concurrent,
 }
 
@@ -75,7 +83,7 @@ impl Diagram {
             let partner = cause.filter(|_| matches!(event.kind, EventKind::Received { .. }));
             let topic = Topic::of(event, world);
             if let Some(sent) = partner.map(|sent| &mut diagram.rows[sent as usize]) {
-                // Only its arrival shows whether a heartbeat has news.
+                // Only its arrival shows whether a heartbeat changed anything.
                 (sent.partner, sent.topic) = (Some(place), topic);
             }
             let lane = if event.id.owner == ActorId::WORLD { WORLD } else { event.id.owner.0 + 1 };
@@ -90,21 +98,23 @@ impl Diagram {
         &self.lanes
     }
 
-    /// The oldest first.
+    /// The rows, oldest first.
     pub fn rows(&self) -> &[Row] {
         &self.rows
     }
 
-    /// How many events lie before the first row.
+    /// The number of events omitted before the first row.
     pub fn left_out(&self) -> usize {
         self.left_out
     }
 
+    /// Returns the description of a row's event.
     pub fn sentence(&self, row: &Row) -> &str {
         &self.sentences[row.sentence as usize]
     }
 
-    /// How each row stands to the one at this place. Rows that a sieve hides count, too.
+    /// Returns each row's happens-before relation to the row `chosen`, taking filtered rows into
+    /// account too.
     pub fn orders(&self, chosen: usize) -> Vec<Order> {
         let mut orders = vec![Order::Concurrent; self.rows.len()];
         let mut is_reached = vec![false; self.lanes.len()];

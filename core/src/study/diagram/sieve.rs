@@ -1,4 +1,4 @@
-//! Which rows of a diagram are shown: by topic, by lane, and by words.
+//! Filtering of a diagram's rows by topic, lane and text.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,24 +8,29 @@ use crate::view::is_news;
 use crate::world::event::What;
 use crate::world::{Event, EventKind, World};
 
-/// What an event is about.
+/// The category of an event in a diagram.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Topic {
-    /// What the person does, and what nodes decide.
+    /// The user's steps and the nodes' decisions.
     Decision,
+    /// Hazards detected by the checker.
     Hazard,
-    /// A message between nodes that changes something.
+    /// Messages between nodes, except heartbeats that change nothing.
     News,
+    /// Traffic and notes of clients other than the workload.
     Client,
+    /// Traffic and notes of the workload.
     Workload,
+    /// Replication traffic.
     Replication,
+    /// Heartbeats that change nothing.
     Heartbeat,
-    /// Connections, the network, and what nodes only write down.
+    /// Connection and network events, and facts that are only logged.
     Detail,
 }
 
 impl Topic {
-    /// All topics with their names; at first, a diagram shows [`Topic::USUAL`].
+    /// All topics with their display names.
     pub const ALL: [(Topic, &str); 8] = [
         (Topic::Decision, "decisions"),
         (Topic::Hazard, "hazards"),
@@ -36,6 +41,7 @@ impl Topic {
         (Topic::Heartbeat, "heartbeats"),
         (Topic::Detail, "details"),
     ];
+    /// The topics shown by default.
     pub const USUAL: [Topic; 4] = [Topic::Decision, Topic::Hazard, Topic::News, Topic::Client];
 
     pub(super) fn of(event: &Event, world: &World) -> Topic {
@@ -65,13 +71,14 @@ impl Topic {
     }
 }
 
-/// What a person wants to see.
+/// The filter that selects the visible rows of a diagram.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sieve {
+    /// The topics to show.
     pub topics: Vec<Topic>,
-    /// Only the events of this lane, and its messages.
+    /// If set, shows only this lane's events and the other ends of its messages.
     pub lane: Option<u16>,
-    /// Only sentences with this in them, whatever its case.
+    /// Text that a row's description must contain, ignoring ASCII case.
     pub words: String,
 }
 
@@ -82,7 +89,7 @@ impl Default for Sieve {
 }
 
 impl Sieve {
-    /// The places of the rows that pass. Both ends of a message pass, or neither.
+    /// Returns the indices of the matching rows. Both ends of a message match, or neither.
     pub fn rows(&self, diagram: &Diagram) -> Vec<u32> {
         let words = self.words.trim().to_ascii_lowercase();
         let has_words =

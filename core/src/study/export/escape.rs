@@ -1,9 +1,9 @@
-//! Escaping of characters that are not text, for exported files and terminals.
+//! Escaping of control characters, for exported files and terminals.
 
 use crate::words::push_quoted;
 
-/// Replaces what a terminal would execute, what ends a line, and what XML forbids by the escapes of
-/// redis-cli, such as `\x1b`. Tabs and all other characters stay.
+/// Replaces control characters, line separators and characters that XML forbids with redis-cli
+/// escapes such as `\x1b`. Tabs and all other characters are kept.
 pub fn escape_controls(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for c in text.chars() {

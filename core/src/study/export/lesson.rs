@@ -1,6 +1,6 @@
-//! Lessons that hashslot writes.
+//! Generation of lessons from runs.
 //!
-//! The steps are written without their output. Then they are played, and what they print is written
+//! The steps are first written without output. They are then played, and their output is inserted
 //! below them, as `hashslot test --update` does.
 
 use crate::lab::{Player, setup_of};
@@ -18,7 +18,8 @@ const OWN: Story = Story {
     reason: "Explain the steps here. `hashslot test` checks their output.",
 };
 
-/// A lesson with the output that its steps really have. The error says why the text is no lesson.
+/// Plays a lesson and returns its text with the actual output of its steps. Fails if the text is
+/// not a valid lesson.
 pub fn played(text: &str) -> Result<String, String> {
     let lesson = Lesson::parse("written.md", text).map_err(|mistakes| {
         let said: Vec<&str> = mistakes.iter().map(|one| one.message.as_str()).collect();
@@ -29,7 +30,7 @@ pub fn played(text: &str) -> Result<String, String> {
         .map_err(|_| "the output of the lesson cannot be written down".to_owned())
 }
 
-/// A run as a lesson to which its author adds the words.
+/// Converts a run to a lesson skeleton, for an author to add the prose.
 pub(super) fn of_run(session: &Session) -> Result<String, String> {
     let head = head(&OWN, session.setup());
     if FrontMatter::parse(&head).is_none_or(|front| setup_of(&front) != *session.setup()) {
@@ -39,7 +40,7 @@ pub(super) fn of_run(session: &Session) -> Result<String, String> {
     let mut steps = String::new();
     let mut entries = session.branch().script().iter().peekable();
     while let Some(entry) = entries.next() {
-        // The person went back into the middle of a wait.
+        // The user forked in the middle of this wait.
         let is_broken_off = matches!(entries.peek(), Some(Entry::Break(_)));
         let step = match entry {
             Entry::Step(step) if step.only_waits() && is_broken_off => continue,
@@ -58,7 +59,7 @@ pub(super) fn of_run(session: &Session) -> Result<String, String> {
     played(&format!("{head}{}\n\n```lab\n{steps}```\n", OWN.reason))
 }
 
-/// The front matter and the title.
+/// Formats a lesson's front matter and title.
 pub(in crate::study) fn head(story: &Story, setup: &Setup) -> String {
     let Story { title, about, misconception, .. } = story;
     let (server, nodes) = (setup.profile.version.front_matter(), nodes(setup));
@@ -70,7 +71,7 @@ pub(in crate::study) fn head(story: &Story, setup: &Setup) -> String {
     )
 }
 
-/// The line of the front matter that says which nodes there are.
+/// Formats the front matter line that describes the nodes.
 fn nodes(setup: &Setup) -> String {
     let Setup { masters, replicas, empty, sentinels, seed, delay, config, .. } = setup;
     let timeout = Span::from_millis(config.node_timeout_ms);

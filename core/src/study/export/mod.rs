@@ -1,4 +1,4 @@
-//! A run as a file for documents, for other programs, and for a class.
+//! Export of a run as a lesson, transcript, diagram, log or Compose file.
 
 mod escape;
 mod events;
@@ -17,20 +17,25 @@ use crate::world::Session;
 pub use escape::escape_lines;
 pub use events::{Detail, Events, TooOld};
 
-/// A kind of file.
+/// An export format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Format {
+    /// A lesson in Markdown.
     Lesson,
+    /// A redis-cli transcript.
     Transcript,
+    /// A Mermaid sequence diagram.
     Mermaid,
+    /// All events, as one JSON object per line.
     JsonLines,
+    /// A ShiViz log with vector clocks.
     Shiviz,
-    /// For Docker Compose: the cluster as it is at this time of the run.
+    /// A Docker Compose file for the cluster as it is at this time of the run.
     Compose(Span),
 }
 
 impl Format {
-    /// A good name for such a file.
+    /// The suggested file name for this format.
     pub const fn file(self) -> &'static str {
         match self {
             Format::Lesson => "my-lesson.md",
@@ -63,7 +68,7 @@ impl Format {
     }
 }
 
-/// The events of a whole run.
+/// Selects the events of a whole run.
 fn all(session: &Session, detail: Detail) -> Result<Events<'_>, String> {
     Events::of(session, Span::ZERO..=Span::MAX, detail).map_err(|error| {
         format!("{error}: use a shorter run, or `hashslot events FILE --from {}`", error.kept_from)

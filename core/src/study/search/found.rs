@@ -1,4 +1,4 @@
-//! A find, as a lesson that plays again.
+//! A search result, written as a replayable lesson.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,19 +12,23 @@ use crate::world::step::Step;
 use crate::world::{Level, Setup, Trace, World};
 
 const COLUMNS: usize = 110;
-/// At least so many events are shown with a hazard.
+/// The minimum number of events shown for a hazard.
 const EVENTS_MIN: usize = 3;
 
-/// What was found, for people and for programs.
+/// A search result: a minimal run and its generated lesson.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Found {
+    /// The property that the run exhibits.
     pub trouble: Quarry,
+    /// The seed of the run.
     pub seed: u64,
-    /// How many of the steps are faults.
+    /// The number of steps that are faults.
     pub faults: usize,
+    /// The steps of the run, as text.
     pub steps: Vec<String>,
+    /// The generated lesson, in Markdown.
     pub lesson: String,
-    /// What opens the lesson, behind the `#` of the page's address.
+    /// The URL fragment that opens the lesson in the web app.
     pub fragment: String,
 }
 
@@ -59,7 +63,8 @@ impl Found {
         })
     }
 
-    /// Adds a find to those with which the same is easiest to follow: one for each trouble.
+    /// Merges this result into `best`, which keeps the simplest one per property: fewest faults,
+    /// then fewest steps.
     pub fn keep_best(self, best: &mut Vec<Found>) {
         let effort = |found: &Found| (found.faults, found.steps.len(), found.seed);
         match best.iter_mut().find(|known| known.trouble == self.trouble) {
@@ -70,14 +75,14 @@ impl Found {
     }
 }
 
-/// The steps and the pauses between them.
+/// Returns the steps of a run, with its pauses as `run` steps.
 fn steps(find: &Find) -> Vec<Step> {
     let pause = |span: Span| (span > Span::ZERO).then_some(Step::Run(span));
     let act = |act: &Act| pause(act.pause).into_iter().chain([act.step.clone()]);
     find.acts.iter().flat_map(act).chain(pause(find.then)).collect()
 }
 
-/// How many of the last events one must read to see the hazard.
+/// Returns how many of the last events must be shown to include the hazard.
 fn events_back_to(hazard: Quarry, setup: &Setup, steps: &[Step]) -> usize {
     let (mut world, mut trace) = (World::formed(setup.clone()), Trace::new(Level::Facts));
     for step in steps {
@@ -88,7 +93,7 @@ fn events_back_to(hazard: Quarry, setup: &Setup, steps: &[Step]) -> usize {
     EVENTS_MIN.max(1 + later.expect("the same steps give the same run"))
 }
 
-/// A text in lines of a width that is read well.
+/// Wraps text at `COLUMNS` columns.
 fn filled(text: &str) -> String {
     let mut lines = vec![String::new()];
     for word in text.split(' ') {

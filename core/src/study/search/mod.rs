@@ -1,7 +1,7 @@
-//! The search: seed after seed, until there is a short run for all that is wanted.
+//! The search study: tries seeds until it has a short run for every wanted property.
 //!
-//! Rounds take turns. One plays some seeds (`explore::hunt`). The next makes the first run short in
-//! which something came true, and writes it as a lesson (`found`, with the words of `story`).
+//! Two kinds of round alternate. One plays a batch of seeds. The next minimises the first run found
+//! for each property and writes it as a lesson.
 
 mod found;
 mod story;
@@ -13,35 +13,39 @@ use crate::view::counted;
 pub use found::Found;
 pub use story::Story;
 
-/// So many seeds are played before their runs are made short.
+/// The number of seeds played before their runs are minimised.
 const SEEDS_AT_ONCE: u64 = 32;
-/// A find with more faults is hard to follow, so the search for a shorter one continues.
+/// A result with more faults is hard to follow, so the search for a shorter one continues.
 const FAULTS_MAX: usize = 4;
 
-/// The seeds of a search: `count` of them, from `first` on, `stride` apart.
+/// The seeds of a search: `count` of them, starting at `first`, `stride` apart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Seeds {
+    /// The first seed.
     pub first: u64,
+    /// The difference between consecutive seeds.
     pub stride: u64,
+    /// The maximum number of seeds to try.
     pub count: u64,
 }
 
-/// A search, and what it has found so far.
+/// A search over seeds for minimal runs, with its results so far.
 pub struct Search {
     terrain: Terrain,
     tactic: Tactic,
     seeds: Seeds,
     wanted: Vec<Quarry>,
-    /// How many seeds were played, and how many runs these were.
+    /// The number of seeds played; `runs` counts their runs.
     played: u64,
     runs: u64,
-    /// The seeds whose runs are to be made short.
+    /// The properties and seeds whose runs are waiting to be minimised.
     leads: Vec<(Quarry, u64)>,
     found: Vec<Found>,
 }
 
 impl Search {
-    /// The error says what is wrong with the terrain, or with a condition on it.
+    /// Creates a search. Fails if the cluster specification is invalid or a condition names a
+    /// missing node.
     pub fn new(
         terrain: Terrain,
         tactic: Tactic,
@@ -74,26 +78,27 @@ impl Search {
         })
     }
 
-    /// The best find of each trouble so far.
+    /// The best result so far for each property.
     pub fn found(&self) -> &[Found] {
         &self.found
     }
 
-    /// The finds that are short enough: the search does not replace them.
+    /// Iterates over the results that are short enough to be final.
     pub fn settled(&self) -> impl Iterator<Item = &Found> {
         self.found.iter().filter(|found| found.faults <= FAULTS_MAX)
     }
 
-    /// What has no find at all.
+    /// Iterates over the wanted properties that have no result yet.
     pub fn missing(&self) -> impl Iterator<Item = Quarry> {
         self.wanted.iter().copied().filter(|&one| self.found.iter().all(|it| it.trouble != one))
     }
 
+    /// The number of seeds played so far.
     pub fn seeds_played(&self) -> u64 {
         self.played
     }
 
-    /// Plays no further seed. What has come true so far is still made short.
+    /// Stops trying new seeds. Runs already found are still minimised.
     pub fn wind_up(&mut self) {
         self.seeds.count = self.played;
     }
@@ -137,7 +142,7 @@ impl Study for Search {
     }
 }
 
-/// The run of a seed in which something comes true, as short as it can be.
+/// Finds and minimises a seed's run that exhibits a property; `None` if there is none.
 pub(super) fn shorten(
     terrain: &Terrain,
     seed: u64,

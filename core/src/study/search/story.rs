@@ -1,17 +1,21 @@
-//! How the lesson of a find explains it.
+//! The prose of the lessons generated from search results.
 
 use crate::explore::Quarry;
 
-/// The words of a lesson.
+/// The prose of a generated lesson.
 pub struct Story {
+    /// The lesson's title.
     pub title: &'static str,
+    /// The one-sentence summary for the front matter.
     pub about: &'static str,
+    /// The false belief that the lesson corrects.
     pub misconception: &'static str,
-    /// Why it can happen, and what helps.
+    /// The explanation of the cause and of possible remedies.
     pub reason: &'static str,
 }
 
 impl Story {
+    /// Returns the lesson text for a property.
     pub fn of(quarry: Quarry) -> &'static Story {
         match quarry {
             Quarry::LostInFailover => &Story {

@@ -1,35 +1,39 @@
-//! Many runs in a few numbers.
+//! Summary statistics over the runs of a sweep.
 
 use serde::Serialize;
 
 use crate::explore::Cost;
 use crate::words::Span;
 
-/// What is to be expected of one quantity.
+/// The distribution of one metric over many runs.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Spread {
+    /// The sample median.
     pub median: f64,
-    /// The true median is between these with a probability of 95 percent.
+    /// The lower bound of the median's 95 percent confidence interval.
     pub median_from: f64,
+    /// The upper bound of the median's 95 percent confidence interval.
     pub median_to: f64,
-    /// Nine of ten runs are between these.
+    /// The 5th percentile.
     pub most_from: f64,
+    /// The 95th percentile.
     pub most_to: f64,
-    /// How many runs are in each of equally wide parts between the least and the greatest.
+    /// The number of runs in each equal-width bin between the minimum and the maximum.
     pub histogram: [usize; BARS],
 }
 
 const BARS: usize = 12;
 
-/// Something that is measured in each run.
+/// A metric that is measured in each run.
 pub struct Quantity {
+    /// The display name, including the unit.
     pub title: &'static str,
-    /// How many digits after the point are worth showing.
+    /// The number of decimal places to display.
     pub digits: usize,
     read: fn(&Cost) -> Option<f64>,
 }
 
-/// All that is measured.
+/// All metrics of a sweep.
 pub const QUANTITIES: [Quantity; 6] = [
     Quantity { title: "Failover, in seconds", digits: 2, read: |cost| cost.failover.map(seconds) },
     Quantity {
@@ -52,12 +56,13 @@ fn seconds(span: Span) -> f64 {
 }
 
 impl Quantity {
-    /// Its values, in those runs that have one.
+    /// Returns the metric's values, skipping runs that have none.
     pub fn of(&self, costs: &[Cost]) -> Vec<f64> {
         costs.iter().filter_map(self.read).collect()
     }
 
-    /// The median and its interval, such as `2.20 (2.10 to 2.30)`, and how many runs have no value.
+    /// Formats the median and its confidence interval, such as `2.20 (2.10 to 2.30)`, and the
+    /// number of runs without a value.
     pub fn expected(&self, costs: &[Cost]) -> String {
         let (values, digits) = (self.of(costs), self.digits);
         let without = costs.len() - values.len();
@@ -69,25 +74,35 @@ impl Quantity {
     }
 }
 
+/// The summary statistics of a series of runs.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Figures {
+    /// The number of runs.
     pub runs: usize,
-    /// In seconds; of those runs that had one.
+    /// The failover time in seconds, over the runs that had a failover.
     pub failover: Option<Spread>,
+    /// The number of runs without a failover.
     pub without_failover: usize,
-    /// In seconds.
+    /// The time during which some slot was unserved, in seconds.
     pub unserved: Option<Spread>,
-    /// In how many runs a write was lost.
+    /// The number of runs that lost at least one write.
     pub runs_with_lost_writes: usize,
+    /// The mean number of failed commands per run.
     pub errors_per_run: f64,
+    /// The mean number of redirects per run.
     pub redirects_per_run: f64,
+    /// The distribution of lost writes per run.
     pub writes_lost: Option<Spread>,
+    /// The distribution of failed commands per run.
     pub errors: Option<Spread>,
+    /// The distribution of redirects per run.
     pub redirects: Option<Spread>,
+    /// The distribution of bus messages per run.
     pub bus_messages: Option<Spread>,
 }
 
 impl Figures {
+    /// Computes the statistics of a series of runs.
     pub fn of(costs: &[Cost]) -> Figures {
         let [failover, unserved, writes_lost, errors, redirects, bus_messages] =
             QUANTITIES.map(|quantity| Spread::of(quantity.of(costs)));
@@ -112,14 +127,15 @@ impl Figures {
 }
 
 impl Spread {
-    /// Nothing if there are no values.
+    /// Computes the distribution; `None` if there are no values.
     pub fn of(mut values: Vec<f64>) -> Option<Spread> {
         values.sort_by(f64::total_cmp);
         let (least, greatest) = (*values.first()?, *values.last()?);
         let count = values.len() as f64;
         let at =
             |part: f64| values[((count - 1.0) * part).round().clamp(0.0, count - 1.0) as usize];
-        // How far the rank of the median may be off: 1.96 standard deviations of a fair coin.
+        // The margin of the median's rank: 1.96 standard deviations of a binomial proportion with p
+        // = 0.5.
         let off = 0.98 / count.sqrt();
         Some(Spread {
             median: at(0.5),
@@ -132,7 +148,7 @@ impl Spread {
     }
 }
 
-/// How many values are in each of equally wide parts between the least and the greatest.
+/// Counts the values in `PARTS` equal-width bins between `least` and `greatest`.
 pub fn histogram<const PARTS: usize>(values: &[f64], least: f64, greatest: f64) -> [usize; PARTS] {
     let mut counts = [0; PARTS];
     for value in values {

@@ -1,7 +1,7 @@
-//! The sweep: the same failure in many clusters, for each value of one setting.
+//! Parameter sweep: the same scenario over many seeds, for each value of one setting.
 //!
-//! One run says what can happen, and many say what to expect. All values get the same seeds, and
-//! take turns. So a sweep that is stopped early still compares like with like.
+//! All values use the same seeds and are interleaved, so the results are comparable even if the
+//! sweep is stopped early.
 
 mod figures;
 
@@ -17,36 +17,42 @@ pub use figures::{Figures, QUANTITIES, Quantity, Spread, histogram};
 
 const RUNS_AT_ONCE: u64 = 128;
 
-/// What happens in each run.
+/// The definition of a sweep's runs: cluster, scenario, load and varied setting.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Experiment {
+    /// The cluster on which the runs are played.
     pub terrain: Terrain,
-    /// What differs: a setting of redis.conf, `masters`, `replicas` or `latency`.
+    /// The varied parameter: a redis.conf setting, `masters`, `replicas` or `latency`.
     pub setting: String,
+    /// The steps of the scenario, as text.
     pub steps: Vec<String>,
-    /// How many commands clients send.
+    /// The workload's rate, in commands per second.
     pub rate_per_second: u32,
-    /// How long each cluster is watched, from the first step on.
+    /// The duration of the measurement, from the first step.
     pub watch: Span,
 }
 
-/// The runs of one value, by seed from 1.
+/// The results for one value of the varied setting.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Series {
+    /// The value of the setting.
     pub value: String,
+    /// The measurements of each run, in seed order starting at 1.
     pub costs: Vec<Cost>,
 }
 
-/// A sweep, and what it has measured so far.
+/// A parameter sweep with its measurements so far.
 pub struct Sweep {
     experiment: Experiment,
+    /// The results so far, one series per value.
     series: Vec<Series>,
     done: u64,
     all: u64,
 }
 
 impl Sweep {
-    /// With so many seeds for each value. The error says which value or step is wrong.
+    /// Creates a sweep with `seeds` runs per value. Fails if a value, a step or the number of seeds
+    /// is invalid.
     pub fn new(experiment: Experiment, values: &[String], seeds: u64) -> Result<Sweep, String> {
         if values.is_empty() || !(1..=100_000).contains(&seeds) {
             return Err("name at least one value, and choose 1 to 100000 runs".to_owned());
@@ -59,6 +65,7 @@ impl Sweep {
         Ok(Sweep { experiment, series, done: 0, all: seeds * values.len() as u64 })
     }
 
+    /// The name of the varied setting.
     pub fn setting(&self) -> &str {
         &self.experiment.setting
     }
@@ -67,13 +74,13 @@ impl Sweep {
         &self.series
     }
 
-    /// A line for each run, for a spreadsheet.
+    /// Formats the results as CSV, one line per run.
     pub fn csv(&self) -> String {
         let mut text =
             "value,seed,failover_ms,unserved_ms,writes_lost,errors,redirects,bus_messages\n"
                 .to_owned();
         for Series { value, costs } in &self.series {
-            // A spreadsheet would take such a text for a formula.
+            // Prevent a spreadsheet from interpreting the value as a formula.
             let is_formula =
                 value.starts_with(['=', '+', '-', '@']) && value.parse::<i64>().is_err();
             let value =
@@ -89,7 +96,7 @@ impl Sweep {
         text
     }
 
-    /// The series and the seed of the run with this number.
+    /// Returns the series index and the seed of run `number`.
     fn place(&self, number: u64) -> (usize, u64) {
         let count = self.series.len() as u64;
         ((number % count) as usize, 1 + number / count)
@@ -122,7 +129,7 @@ impl Study for Sweep {
 }
 
 impl Series {
-    /// The least and the greatest that a quantity is in all of these.
+    /// Returns the minimum and maximum of a metric across all series; `None` if it has no values.
     pub fn range(all: &[Series], quantity: &Quantity) -> Option<(f64, f64)> {
         let values = || all.iter().flat_map(|series| quantity.of(&series.costs));
         values().reduce(f64::min).zip(values().reduce(f64::max))

@@ -1,7 +1,7 @@
-//! Why a Sentinel did something.
+//! Causal rules for Sentinel events (alerts).
 //!
-//! A Sentinel decides nearly everything at a tick, which is no event. So each alert names the
-//! earlier one that is its reason.
+//! Sentinel makes nearly all decisions in its timer, which is not a trace event. So each kind of
+//! alert has a rule that selects an earlier event as its reason.
 
 use crate::node::{Alert, Fact, Figure, Reassignment, Signal};
 use crate::view::back::{Back, Reason, fact_of};
@@ -50,7 +50,7 @@ pub(super) fn reason(back: &Back, alert: &Alert) -> Reason {
     next.into()
 }
 
-/// The FAILOVER for which the same server still holds writes back.
+/// Finds the FAILOVER command for which the owner is still pausing writes.
 pub(super) fn open_swap(back: &Back) -> Option<usize> {
     let at = back.own(|fact| matches!(fact, Fact::Reassigned { .. }))?;
     let is_open = matches!(
@@ -60,14 +60,14 @@ pub(super) fn open_swap(back: &Back) -> Option<usize> {
     (is_open && back.start_of_process(back.owner) < Some(at)).then_some(at)
 }
 
-/// Whether a person who asks why a node is in its state means this fact.
+/// Whether `fact` is a role change or Sentinel event that explains a node's current state.
 pub(super) fn is_change(fact: &Fact) -> bool {
     use Signal::{Odown, Sdown, Switch, Tilt};
     let is_meant = |it: Signal| it.is_refusal() || matches!(it, Sdown | Odown | Switch | Tilt);
     is_new_role(fact) || fact.alert().is_some_and(|alert| is_meant(alert.signal))
 }
 
-/// Whom a Sentinel has changed its mind about.
+/// Returns the instance whose status `fact` changes in a Sentinel's view.
 pub(super) fn thought_of(fact: &Fact) -> Option<NodeId> {
     use Signal::{Fellow, Odown, OdownOver, Replica, Sdown, SdownOver, Switch};
     let Alert { signal, about, .. } = fact.alert()?;
@@ -84,7 +84,8 @@ fn last(back: &Back, owner: ActorId, found: impl Fn(&Alert) -> bool) -> Option<u
     back.last_fact(owner, |fact| fact.alert().is_some_and(&found))
 }
 
-/// The votes that were given in the epoch of the attempt at this position, since it began.
+/// Returns the trace positions of the votes cast in the epoch of the failover attempt at `attempt`,
+/// since it began.
 fn votes(back: &Back, attempt: usize) -> Option<Vec<usize>> {
     let alert_at = |at| fact_of(back.trace.get(at)?)?.alert();
     let epoch: Figure = alert_at(attempt)?.figure;

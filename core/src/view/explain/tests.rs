@@ -1,4 +1,4 @@
-//! Chains of causes, as they are told.
+//! Tests of causal chains, as rendered in English.
 
 use super::*;
 use crate::view::sentence_of;
@@ -6,8 +6,8 @@ use crate::world::session::Session;
 use crate::world::setup::Setup;
 use crate::world::step::{Port, Step};
 
-/// The chain behind the last event whose sentence has this in it: each line, and beside it in
-/// brackets what was part of the reason.
+/// Runs `lines` and renders the causal chain of the last event whose sentence contains `last`, with
+/// contributing events in brackets.
 fn chain(masters: u16, replicas: u16, lines: &[&str], last: &str) -> Vec<String> {
     let mut setup = Setup { masters, replicas, seed: 7, ..Setup::default() };
     setup.config.node_timeout_ms = 2_000;

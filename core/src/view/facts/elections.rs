@@ -1,4 +1,4 @@
-//! Facts about elections and votes.
+//! Presentation of facts about elections and votes.
 
 use super::{Account, Speaker};
 use crate::node::{ElectionImpossible, Fact, VoteIgnored, VoteRefused};

@@ -1,4 +1,4 @@
-//! Facts about who seems to have failed, and whether the node serves.
+//! Presentation of facts about failure detection and the cluster state.
 
 use super::{Account, Speaker};
 use crate::node::{Fact, FailCleared, Health, StateHeld, StateReason};

@@ -1,4 +1,4 @@
-//! Facts about a failover that somebody asked for.
+//! Presentation of facts about manual failover.
 
 use super::{Account, Speaker};
 use crate::node::{Fact, FailoverWay, HandoverRefused};

@@ -1,4 +1,4 @@
-//! Facts about who knows and reaches whom.
+//! Presentation of facts about cluster membership and bus links.
 
 use super::{Account, Speaker};
 use crate::node::{Fact, ResetKind};

@@ -1,7 +1,7 @@
-//! What a fact says: a sentence for the page, a line for the log, and the rule behind it.
+//! Presentation of facts: a sentence for the UI, lines for the server log, and the Redis function
+//! responsible.
 //!
-//! The facts of one topic stand together, in one file: whoever adds a fact to `port/fact.rs` says
-//! there what there is to be said of it.
+//! Each topic has one submodule, in which a new fact of that topic gets all three.
 
 mod elections;
 mod failures;
@@ -18,17 +18,17 @@ use super::sentence::{Sentence, Words};
 use crate::node::{Fact, Topic};
 use crate::words::NodeId;
 
-/// What there is to be said of the facts of one topic.
+/// The formatters and templates for the facts of one topic.
 struct Account {
     sentence: fn(&Fact, &Speaker) -> Sentence,
     words: Words,
-    /// The function of Redis that decides it, if the node does not only notice it.
+    /// Returns the Redis function that decides a fact; `None` if the node only observes it.
     rule: fn(&Fact) -> Option<&'static str>,
-    /// Empty if the real server does not tell of it, or only at the level debug.
+    /// Returns a fact's log lines; empty if real Redis does not log it, or only at debug level.
     lines: fn(&Fact) -> Vec<Line>,
 }
 
-/// Who has noticed a fact, and how the others are called.
+/// The context for phrasing a fact: the name of the reporting node, and the names of all others.
 struct Speaker<'a> {
     node: &'a str,
     names: &'a Names,
@@ -39,7 +39,7 @@ impl Speaker<'_> {
         Sentence::new(key).with("node", self.node)
     }
 
-    /// A sentence about another node, its `peer`.
+    /// Starts a sentence with its `node` and `peer` fields set.
     fn about(&self, key: &str, peer: NodeId) -> Sentence {
         self.say(key).with("peer", self.name(peer))
     }
@@ -70,17 +70,17 @@ fn account(topic: Topic) -> &'static Account {
     }
 }
 
-/// The sentence of a fact that `node` noticed.
+/// Returns the sentence that describes a fact reported by `node`.
 pub fn sentence_of(fact: &Fact, node: &str, names: &Names) -> Sentence {
     (account(fact.topic()).sentence)(fact, &Speaker { node, names })
 }
 
-/// The function of Redis that decides a fact.
+/// Returns the Redis function that decides `fact`, if any.
 pub fn rule_of(fact: &Fact) -> Option<&'static str> {
     (account(fact.topic()).rule)(fact)
 }
 
-/// What a fact is in the log of the node that listens on `port`.
+/// Returns the log lines for `fact` on the node that listens on `port`.
 pub fn lines_of(fact: &Fact, port: u16) -> Vec<Line> {
     match fact {
         Fact::Logged(notice) => of_notice(notice, port),
@@ -88,7 +88,7 @@ pub fn lines_of(fact: &Fact, port: u16) -> Vec<Line> {
     }
 }
 
-/// The words of all facts, in tables that are sorted by key.
+/// Returns the template tables of all fact topics, each sorted by key.
 pub fn words() -> impl Iterator<Item = Words> {
     Topic::ALL.into_iter().map(|topic| account(topic).words)
 }

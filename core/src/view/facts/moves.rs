@@ -1,4 +1,4 @@
-//! Facts about slots that are moved by hand, and their keys.
+//! Presentation of facts about slot and key migration.
 
 use super::{Account, Speaker};
 use crate::node::{Fact, ImportReason, MigrationFailure};

@@ -1,4 +1,4 @@
-//! Facts about epochs, and about who owns which slots.
+//! Presentation of facts about epochs and slot ownership.
 
 use super::{Account, Speaker};
 use crate::node::{EpochSet, Fact, ReplicaReason, UpdateIgnored};

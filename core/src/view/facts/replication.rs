@@ -1,4 +1,4 @@
-//! Facts about replicas and their masters.
+//! Presentation of facts about replication and replica migration.
 
 use super::{Account, Speaker};
 use crate::node::{Fact, FullSyncReason, MigrationRefused};

@@ -1,4 +1,4 @@
-//! Facts about servers without a cluster, and about their Sentinels.
+//! Presentation of facts about standalone servers and Sentinel.
 
 use super::{Account, Speaker};
 use crate::node::{Alert, Fact, Figure, Reassignment, Signal};

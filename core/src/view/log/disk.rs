@@ -1,8 +1,8 @@
-//! The lines of the log about the disk, and about the end of a process.
+//! Log lines about persistence and shutdown.
 //!
-//! The rule (Redis 7.0, `rdb.c`, `server.c: serverCron, loadDataFromDisk, prepareForShutdown,
-//! finishShutdown`). How we differ: sizes of memory and numbers of children are made up, files are
-//! as old as nothing, and loading takes no time.
+//! Follows Redis 7.0 (`rdb.c`, `server.c: serverCron, loadDataFromDisk, prepareForShutdown,
+//! finishShutdown`). Differences: memory sizes and child PIDs are synthetic, files have age zero,
+//! and loading takes no time.
 
 use super::lines::{Line, NOTICE, WARNING, addr, snapshot_read};
 use crate::node::{LoadedFrom, Notice};
@@ -40,7 +40,7 @@ pub(super) fn of_disk(notice: &Notice, port: u16) -> Vec<Line> {
     }
 }
 
-/// The made-up process id of a child.
+/// Returns the synthetic PID of a forked child.
 pub(super) fn child(port: u16) -> u16 {
     40_000 + port % 10_000
 }

@@ -1,8 +1,8 @@
-//! A line of the log: how loud it is, and its text.
+//! Log levels and shared log lines.
 
 use crate::words::{Addr, NodeId};
 
-/// How loud a line is.
+/// A Redis log level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
     Verbose,
@@ -21,7 +21,7 @@ impl Level {
         }
     }
 
-    /// A single line.
+    /// Returns a single log line at this level.
     pub fn says(self, text: impl Into<String>) -> Vec<Line> {
         vec![(self, text.into())]
     }
@@ -33,20 +33,20 @@ pub fn addr(addr: Addr) -> String {
     format!("{}:{}", addr.ip, addr.port)
 }
 
-/// What is written before an UPDATE, whether or not there is a link to send it on.
+/// The line logged before an UPDATE, whether or not there is a link to send it on.
 pub fn stale_claim(to: NodeId, about: NodeId) -> Vec<Line> {
     VERBOSE.says(format!(
         "Node {to} has old slots configuration, sending an UPDATE message about {about}"
     ))
 }
 
-/// What a replica writes when its link to the master ends, on whichever side.
+/// The lines that a replica logs when either side closes the link to its master.
 pub fn link_ended() -> Vec<Line> {
     let cached = NOTICE.says("Caching the disconnected master state.");
     [WARNING.says("Connection with master lost."), cached].concat()
 }
 
-/// What is written while a snapshot is read; its size in memory is made up.
+/// The lines logged while loading an RDB snapshot; the memory size is synthetic.
 pub fn snapshot_read(keys: u64) -> Vec<Line> {
     [
         NOTICE.says("Loading RDB produced by version 7.0.15"),

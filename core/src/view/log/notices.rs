@@ -1,7 +1,7 @@
-//! The lines of the log that tell of nothing else, most of them about replication.
+//! Log lines for notices (facts that appear only in the log), mostly about replication.
 //!
-//! The rule (Redis 7.0, `replication.c`, `networking.c: freeClient`, `server.c: main`): each stage
-//! of a resync has its line on both sides.
+//! Follows Redis 7.0 (`replication.c`, `networking.c: freeClient`, `server.c: main`): each phase of
+//! a resync is logged on both sides.
 
 use super::disk::{child, of_disk};
 use super::lines::{Line, NOTICE, VERBOSE, WARNING, addr, link_ended, stale_claim};
@@ -76,7 +76,8 @@ pub fn of_notice(notice: &Notice, port: u16) -> Vec<Line> {
     }
 }
 
-/// What a replica says of its link to the master; all that is left is about the disk.
+/// Returns the log lines for a replica's notices about its master link. Passes the remaining
+/// notices, about persistence, to `of_disk`.
 fn of_own_sync(notice: &Notice, port: u16) -> Vec<Line> {
     let begins =
         |text: String| [NOTICE.says(text), NOTICE.says("MASTER <-> REPLICA sync started")].concat();
@@ -142,14 +143,14 @@ fn of_own_sync(notice: &Notice, port: u16) -> Vec<Line> {
     }
 }
 
-/// Neither PSYNC nor the older SYNC is allowed.
+/// The lines logged when the master denies both PSYNC and the older SYNC.
 fn without_stream(gave: Gave) -> Vec<Line> {
     let refused = format!("Unexpected reply to PSYNC from master: -{}", lack(gave, "psync"));
     let aborted = format!("MASTER aborted replication with an error: {}", lack(gave, "sync"));
     [WARNING.says(refused), NOTICE.says("Retrying with SYNC..."), WARNING.says(aborted)].concat()
 }
 
-/// Why a command of a replica is refused.
+/// Returns the NOAUTH or NOPERM error with which the master rejects a replica's `command`.
 fn lack(gave: Gave, command: &str) -> String {
     match gave {
         Gave::NoPassword => "NOAUTH Authentication required.".to_owned(),
@@ -159,7 +160,7 @@ fn lack(gave: Gave, command: &str) -> String {
     }
 }
 
-/// The link ended where an answer was to come.
+/// The lines logged when the link closes while a reply is expected.
 fn unread(so: &str) -> Vec<Line> {
     [WARNING.says("Failed to read response from the server: Success"), WARNING.says(so)].concat()
 }

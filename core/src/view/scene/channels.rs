@@ -9,16 +9,21 @@ use crate::data::{Keyspace, Reply};
 use crate::view::glimpse::{query, texts};
 use crate::words::quote_arg;
 
+/// The channels layer of one node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Channels {
     /// Each channel with its number of subscribers on this node.
     pub subscribed: Vec<(String, usize)>,
+    /// The first consumer groups of the followed stream keys.
     pub groups: Vec<ConsumerGroup>,
 }
 
+/// A stream's consumer group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ConsumerGroup {
+    /// The stream's key.
     pub stream: String,
+    /// The group's name.
     pub name: String,
     /// The first pending entries: each id with its consumer.
     pub pending: Vec<(String, String)>,

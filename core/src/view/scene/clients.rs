@@ -1,4 +1,4 @@
-//! The clients layer: what each client knows and believes, derived from its own calls and replies.
+//! The clients layer: each client's state, derived from its own commands and replies.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -14,72 +14,86 @@ use crate::world::client::{Client, ClientNote};
 use crate::world::event::EventKind;
 use crate::world::step::{ClientKind, ClientName};
 
-/// One client.
+/// The displayed state of one client.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ClientCard {
+    /// The client's display name.
     pub name: String,
+    /// The kind of client.
     pub role: ClientRole,
-    /// The node that it talked to last.
+    /// The port of the node that the client last used.
     pub node: Option<u16>,
-    /// The position of its last call; 0 before the first.
+    /// The trace position of the client's last command; 0 before the first.
     pub last_call: usize,
-    /// Its map of the slots; empty unless it is cluster-aware.
+    /// The client's cached slot map; empty unless it is cluster-aware.
     pub map: Vec<Arc>,
-    /// Whether the map names an owner that the cluster has replaced.
+    /// Whether `map` differs from the cluster's current slot owners.
     pub is_map_stale: bool,
-    /// The command that it has waited for, and for how long.
+    /// The command whose reply is overdue, and how long the client has waited.
     pub waits_for: Option<(String, Span)>,
     /// The commands queued since MULTI; `None` outside of a transaction.
     pub queue: Option<Vec<String>>,
+    /// The keys watched with WATCH.
     pub watched: Vec<String>,
+    /// The subscribed channels and patterns.
     pub subscriptions: Vec<String>,
     /// Whether CLIENT TRACKING is on.
     pub is_tracking: bool,
-    /// The values that it read last, the newest first. Only named clients keep them.
+    /// The values most recently read with GET, newest first. Only for named clients.
     pub copies: Vec<LocalCopy>,
+    /// The lock that the client has taken and not released. Only for named clients.
     pub lock: Option<HeldLock>,
-    /// The ACL user that it authenticated as.
+    /// The ACL user that the client authenticated as.
     pub user: Option<String>,
 }
 
+/// The kind of client that a card represents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ClientRole {
     /// The unnamed clients of the prompts `>` and `7000>`, shown as one.
     #[default]
     Prompt,
+    /// A client created with `$ client`.
     Named,
+    /// The workload generator, with its counts of acknowledged and lost writes.
     Workload {
         acknowledged: u64,
         lost: u64,
     },
-    /// The real clients of a served cluster.
+    /// The external clients of a served cluster.
     Outside,
 }
 
 /// A value that a client has read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LocalCopy {
+    /// The key that was read.
     pub key: String,
+    /// The value, formatted for display; `(nil)` if the key did not exist.
     pub value: String,
-    /// Whether the server has another value by now.
+    /// Whether the server now has a different value.
     pub is_stale: bool,
-    /// Whether an invalidation message told the client to drop it.
+    /// Whether the client has since received an invalidation message for the key.
     pub is_invalidated: bool,
 }
 
 /// A lock that a client took with `SET key value NX` and an expiry, and has not released.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HeldLock {
+    /// The lock's key.
     pub key: String,
     /// Whether the key still has this client's value.
     pub is_valid: bool,
 }
 
-/// What a node asks of its clients, where it differs from the defaults.
+/// A node's client-facing settings, where they differ from the defaults.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Access {
+    /// Whether a password is required.
     pub has_password: bool,
+    /// The names of the ACL users other than `default`.
     pub users: Vec<String>,
+    /// `maxclients`, if it differs from the default.
     pub clients_max: Option<u64>,
     /// The announced hostname, IP address or port.
     pub announces: Option<String>,
@@ -88,7 +102,7 @@ pub struct Access {
 /// The name of the card of [`ClientRole::Prompt`].
 pub(super) const PROMPT: &str = "client";
 const COPIES_MAX: usize = 2;
-/// A shorter wait is an ordinary round trip.
+/// The shortest wait that is displayed; anything less is an ordinary round trip.
 const WAIT_MIN: Span = Span::from_millis(100);
 
 pub(super) fn access(node: &Subject) -> Access {
@@ -109,7 +123,7 @@ pub(super) fn access(node: &Subject) -> Access {
     }
 }
 
-/// The name of the card of a scripted client.
+/// Returns the card name of a scripted client.
 pub(super) fn card_name(context: &Context, actor: ActorId) -> String {
     match context.world.clients().iter().find(|(_, known)| *known == actor) {
         Some((ClientName::Named(name), _)) => name.as_str().to_owned(),
@@ -117,7 +131,8 @@ pub(super) fn card_name(context: &Context, actor: ActorId) -> String {
     }
 }
 
-/// The prompt's card first, then the named clients in the order of their creation.
+/// Returns the client cards: the prompt, the named clients in order of creation, the workload, and
+/// external clients.
 pub(super) fn of(context: &Context) -> Vec<ClientCard> {
     let world = context.world;
     let is_named = |name: &ClientName| matches!(name, ClientName::Named(_));
@@ -178,7 +193,7 @@ fn card(context: &Context, actor: ActorId, client: &Client, role: ClientRole) ->
 }
 
 impl ClientCard {
-    /// Applies a call to the state that the server keeps for the connection.
+    /// Applies a command to the per-connection state that the server keeps.
     fn follow_connection(&mut self, call: &Call) {
         let names = || call.args[1..].iter().map(|arg| quote_arg(arg));
         let is_replied = matches!(call.outcome, Outcome::Replied(_));
@@ -190,7 +205,7 @@ impl ClientCard {
             self.queue = None;
             self.watched.clear();
         } else if call.success().is_none() {
-            // A refused or unanswered call changes nothing.
+            // A rejected or unanswered command changes nothing.
         } else if let Some(queue) = &mut self.queue {
             queue.push(command_text(call.args));
         } else if call.is(&["multi"]) {
@@ -212,7 +227,7 @@ impl ClientCard {
     }
 }
 
-/// The string at a key on the node that serves it now; `asked` outside of a cluster.
+/// Returns the string at `key` on the slot's current owner, or on node `asked` outside a cluster.
 fn stored<'a>(context: &Context<'a>, asked: u16, key: &Bytes) -> Option<&'a Bytes> {
     let port = owner_in(&context.stage.ring, slot_of_key(key)).unwrap_or(asked);
     context.server(port)?.node.keyspace().get_stored(key)?.text()
@@ -243,7 +258,7 @@ fn copies(context: &Context, actor: ActorId, calls: &[&Call]) -> Vec<LocalCopy> 
     copies
 }
 
-/// Whether a push is an invalidation of this key, or of all keys.
+/// Whether `push` invalidates `key` or all keys.
 fn invalidates(push: &Reply, key: &Bytes) -> bool {
     let texts = crate::view::glimpse::texts(push);
     texts.first().is_some_and(|kind| kind == "invalidate")

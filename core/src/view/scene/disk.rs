@@ -8,18 +8,21 @@ use crate::data::Keyspace;
 use crate::view::glimpse::summary;
 use crate::words::quote_arg;
 
+/// The disk layer of one node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Disk {
+    /// The RDB snapshot.
     pub snapshot: File,
-    /// `None` if `appendonly` is off.
+    /// The append-only file; `None` if `appendonly` is off.
     pub append_only: Option<File>,
-    /// How many nodes are in nodes.conf; `None` outside of a cluster.
+    /// The number of nodes in nodes.conf; `None` outside a cluster.
     pub known_nodes: Option<u64>,
 }
 
-/// The contents of a data file.
+/// A summary of an RDB or AOF file's contents.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct File {
+    /// The number of keys in the file.
     pub keys: u64,
     /// The most relevant key, and its value.
     pub sample: Option<(String, String)>,

@@ -1,4 +1,4 @@
-//! The recent past of a moment: the calls of scripted clients, and the indexed facts.
+//! The recent history before the displayed event: commands of scripted clients, and indexed facts.
 
 use bytes::Bytes;
 
@@ -14,13 +14,13 @@ use crate::world::trace::Trace;
 /// How many entries of each index are read. Bounds the cost of a frame.
 const WINDOW: usize = 2_000;
 
-/// A finished exchange leaves the stage after this much simulated time.
+/// How long a finished exchange stays on the stage, in simulated time.
 const EXCHANGE_SHOWN: Span = Span::from_millis(2_500);
 
 pub(super) struct History<'a> {
     pub trace: &'a Trace,
     pub until: usize,
-    /// Steps and the notes of scripted clients, oldest first, with their positions.
+    /// Steps and scripted clients' events, oldest first, with their trace positions.
     pub notes: Vec<(usize, &'a Event)>,
     pub facts: Vec<(usize, &'a Event)>,
     pub calls: Vec<Call<'a>>,
@@ -65,12 +65,13 @@ impl<'a> History<'a> {
         History { trace, until, notes, facts, calls, now: world.now() }
     }
 
-    /// The event that is shown.
+    /// The displayed event: the last one before `until`.
     pub fn shown(&self) -> Option<&'a Event> {
         self.trace.get(self.until.checked_sub(1)?)
     }
 
-    /// The notes of clients since the last step, as long as they are on the stage.
+    /// Returns the client events since the last step; empty once the exchange is no longer
+    /// displayed.
     pub fn exchange(&self) -> &[(usize, &'a Event)] {
         let is_step = |(_, event): &(usize, &Event)| matches!(event.kind, EventKind::Step(_));
         let notes = &self.notes[self.notes.iter().rposition(is_step).map_or(0, |at| at + 1)..];
@@ -79,7 +80,7 @@ impl<'a> History<'a> {
         if is_fresh || is_waiting { notes } else { &[] }
     }
 
-    /// The last call of [`History::exchange`].
+    /// The last command of [`History::exchange`].
     pub fn current_call(&self) -> Option<&Call<'a>> {
         let &(first, _) = self.exchange().first()?;
         self.calls.last().filter(|call| call.position >= first)
@@ -133,7 +134,7 @@ fn calls<'a>(notes: &[(usize, &'a Event)]) -> Vec<Call<'a>> {
 }
 
 impl<'a> Call<'a> {
-    /// Whether the command begins with these words, in any letter case.
+    /// Whether the command starts with `words`, ignoring case.
     pub fn is(&self, words: &[&str]) -> bool {
         let is_same = |(arg, word): (&Bytes, &&str)| arg.eq_ignore_ascii_case(word.as_bytes());
         self.args.len() >= words.len() && self.args.iter().zip(words).all(is_same)
@@ -151,7 +152,7 @@ impl<'a> Call<'a> {
         }
     }
 
-    /// The place of an option of SET, after the key and the value.
+    /// Returns the argument index of the SET option `word`, searching after the key and value.
     pub fn option(&self, word: &str) -> Option<usize> {
         let mut options = self.args.iter().enumerate().skip(3);
         options.find(|(_, arg)| arg.eq_ignore_ascii_case(word.as_bytes())).map(|(at, _)| at)

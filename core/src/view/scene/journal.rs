@@ -6,18 +6,19 @@ use crate::world::client::ClientNote;
 use crate::world::event::{Event, EventKind};
 use crate::world::step::Step;
 
-/// Positions in a trace, in order. Grows with the trace.
+/// An index of trace positions, in ascending order, that grows with the trace.
 #[derive(Clone, Debug, Default)]
 pub struct Journal {
-    /// Steps other than waits, and the notes of clients.
+    /// The positions of client events, and of steps other than waits.
     pub(super) calls: Vec<usize>,
-    /// Process starts and ends, and facts about elections, resyncs and migrations.
+    /// The positions of process lifecycle events, and of facts about elections, resyncs and role
+    /// changes.
     pub(super) facts: Vec<usize>,
-    /// Every change of a node's master. Kept when the trace drops its beginning.
+    /// Every change of a node's master. Kept when the trace is trimmed.
     pub(super) adoptions: Vec<Adoption>,
 }
 
-/// A node became a replica.
+/// A record of a node becoming the replica of `master`.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Adoption {
     pub position: usize,

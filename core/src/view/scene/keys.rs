@@ -1,4 +1,4 @@
-//! The keys layer: what each node stores, and what became of the keys that it no longer has.
+//! The keys layer: the keys that each node stores, and what happened to those it no longer has.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -15,37 +15,48 @@ use crate::words::{Slot, Span, quote_arg, slot_of_key};
 /// The keys of one node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Keys {
+    /// The total number of keys on the node.
     pub count: u64,
-    /// The most relevant first.
+    /// The displayed keys, most relevant first.
     pub chips: Vec<KeyChip>,
+    /// The first slots in MIGRATING or IMPORTING state.
     pub open: Vec<OpenSlot>,
 }
 
-/// A key on a node.
+/// A key as displayed on a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyChip {
+    /// The key's name, quoted if necessary.
     pub name: String,
+    /// The key's hash slot.
     pub slot: Slot,
-    /// A string in quotes, or the type and size of a collection. Of a lost write, what was written.
+    /// A quoted string, or a collection's type and size. For a lost write, the value that was
+    /// written.
     pub value: String,
-    /// As OBJECT ENCODING reports it; empty if the key is absent.
+    /// The encoding, as reported by OBJECT ENCODING; empty if the key is absent.
     pub encoding: String,
     /// The remaining time to live.
     pub ttl: Option<Span>,
+    /// Whether the key is present, or why it is not.
     pub state: KeyState,
-    /// Sorts chips in the order in which their keys were first used.
+    /// A sort key that orders chips by the first use of their keys.
     pub order: usize,
 }
 
+/// The state of a key on a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum KeyState {
+    /// The node stores the key.
     Present,
-    /// The node is a replica, and its master has another value or none.
+    /// The node is a replica, and its master has a different value or none.
     Stale,
-    /// MIGRATE has moved it to another node.
+    /// MIGRATE moved the key to another node.
     Moved,
+    /// A command deleted the key.
     Deleted,
+    /// The key's TTL ran out.
     Expired,
+    /// The key was evicted under `maxmemory`.
     Evicted,
     /// The node acknowledged the write and still has it, but the owner of the slot does not.
     Stranded,
@@ -56,21 +67,26 @@ pub enum KeyState {
 /// A slot in MIGRATING or IMPORTING state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OpenSlot {
+    /// The hash slot.
     pub slot: Slot,
+    /// `true` for IMPORTING, `false` for MIGRATING.
     pub is_importing: bool,
-    /// The other side, if it is known.
+    /// The port of the migration's other node, if it is known.
     pub peer: Option<u16>,
 }
 
 /// How a key of the shown command maps to its slot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyFocus {
+    /// The key's name, quoted if necessary.
     pub name: String,
     /// The hash tag, if only a part of the name is hashed.
     pub tag: Option<String>,
+    /// The CRC16 of the hashed part.
     pub crc: u16,
+    /// The key's hash slot.
     pub slot: Slot,
-    /// Whether the command asks for the slot itself (CLUSTER KEYSLOT).
+    /// Whether the command is CLUSTER KEYSLOT.
     pub is_asked: bool,
 }
 
@@ -167,8 +183,8 @@ fn is_stale(context: &Context, node: &Subject, key: &Bytes, value: &str) -> bool
         && original.is_some_and(|keyspace| summary(keyspace, key).as_deref() != Some(value))
 }
 
-/// Why a node no longer has a key that a client wrote there. `None` if the calls do not tell, or if
-/// the reason is no longer of interest.
+/// Infers why a node no longer has a key that a client wrote there. `None` if the recent commands
+/// do not show it, or if the reason is no longer displayed.
 fn gone(context: &Context, node: &Subject, key: &Bytes) -> Option<KeyState> {
     let history = &context.history;
     let is_change = |call: &&Call| {
@@ -198,7 +214,7 @@ fn gone(context: &Context, node: &Subject, key: &Bytes) -> Option<KeyState> {
     (node.gauges.evicted_keys > 0).then_some(KeyState::Evicted)
 }
 
-/// The keys of the shown command. Nothing outside of a cluster.
+/// Returns the slot computation for the displayed command's keys; empty outside a cluster.
 pub(super) fn focus(context: &Context) -> Vec<KeyFocus> {
     let call = context.history.current_call().filter(|_| !context.stage.ring.is_empty());
     let Some(call) = call else { return Vec::new() };

@@ -4,12 +4,16 @@ use serde::{Deserialize, Serialize};
 
 use super::Subject;
 
+/// The memory layer of one node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Memory {
+    /// `used_memory`, in bytes.
     pub used_bytes: u64,
-    /// `None` without a limit.
+    /// `maxmemory`, in bytes; `None` if there is no limit.
     pub max_bytes: Option<u64>,
+    /// The name of the `maxmemory-policy`.
     pub policy: String,
+    /// The number of keys evicted so far.
     pub evicted_keys: u64,
 }
 

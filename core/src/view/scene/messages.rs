@@ -14,27 +14,36 @@ use crate::words::{ActorId, NodeId, Span, quote_arg};
 use crate::world::client::{ClientNote, Failure, Redirect};
 use crate::world::event::{Event, EventKind, ReplicationPart, What};
 
+/// A message displayed on the stage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Message {
-    /// The position of its event. With `to`, it identifies the message.
+    /// The trace position of the message's event. Together with `to`, it identifies the message.
     pub position: usize,
+    /// The sender.
     pub from: Party,
+    /// The receiver.
     pub to: Party,
+    /// The kind of message.
     pub kind: MessageKind,
+    /// The message's label.
     pub text: String,
 }
 
-/// A sender or a receiver.
+/// The sender or receiver of a message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Party {
+    /// A node, by port.
     Node(u16),
-    /// By the name of its card.
+    /// A client, by card name.
     Client(String),
 }
 
+/// The kind of a displayed message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MessageKind {
+    /// A client's command.
     Command,
+    /// A successful reply.
     Reply,
     /// MOVED or ASK.
     Redirect,
@@ -44,21 +53,25 @@ pub enum MessageKind {
     Push,
     /// Keys that MIGRATE moves.
     Keys,
-    /// A cluster bus message without a kind of its own here, or a Sentinel's hello.
+    /// Any other cluster bus message, or a Sentinel hello.
     Bus,
+    /// A FAIL message on the cluster bus.
     Fail,
+    /// A failover vote request (`FAILOVER_AUTH_REQUEST`).
     VoteRequest,
+    /// A vote: `FAILOVER_AUTH_ACK`, or a Sentinel's leader vote.
     Vote,
+    /// A message on the replication link.
     Replication,
 }
 
 const MESSAGES_MAX: usize = 4;
-/// For how long, in simulated time, the message behind a fact stays on the stage.
+/// How long the message behind a fact stays on the stage, in simulated time.
 const FACT_SHOWN: Span = Span::from_millis(900);
 pub(super) const TEXT_MAX: usize = 80;
-/// How many causes back the message that brought an event may be.
+/// How many causes are followed back to find the message behind an event.
 const CAUSES_MAX: usize = 6;
-/// How many events after an election starts its requests are looked for.
+/// How many events after the start of an election are searched for its vote requests.
 const BROADCAST_MAX: usize = 64;
 
 pub(super) fn of(context: &Context) -> Vec<Message> {
@@ -120,14 +133,14 @@ fn of_exchange(context: &Context) -> Vec<Message> {
             _ => continue,
         };
         let from = Party::Node(node);
-        // A client that tries again and then gives up notes the same failure twice.
+        // A client that retries and then gives up records the same failure twice.
         messages.retain(|it| (it.kind, &it.from, &it.text) != (MessageKind::Error, &from, &text));
         messages.push(Message { position, from, to: client, kind, text });
     }
     messages
 }
 
-/// A command with ports in place of node ids.
+/// Formats a command with ports in place of node ids.
 fn request_text(context: &Context, sent: &[Bytes]) -> String {
     let port = |arg: &Bytes| context.ports.get(NodeId::parse(arg)?);
     let shown = |arg: &Bytes| port(arg).map_or_else(|| arg.clone(), |it| it.to_string().into());
@@ -152,7 +165,7 @@ fn failure_text(failure: Failure) -> &'static str {
     }
 }
 
-/// The keys that a successful MIGRATE has sent.
+/// Returns the key transfer message for a successful MIGRATE.
 fn migrated(position: usize, (node, args): (u16, &[Bytes]), reply: &Reply) -> Option<Message> {
     if !args[0].eq_ignore_ascii_case(b"migrate") || *reply != Reply::ok() {
         return None;
@@ -191,7 +204,7 @@ fn between(context: &Context, from: ActorId, to: ActorId) -> Option<(Party, Part
     Some((Party::Node(context.port_of(from)?), Party::Node(context.port_of(to)?)))
 }
 
-/// The requests of a candidate to the masters that can vote.
+/// Returns a candidate's vote requests to the masters that can vote.
 fn vote_requests(context: &Context, position: usize, started: &Event) -> Vec<Message> {
     let request = |event: &Event| {
         let EventKind::Sent { to: Some(to), what: What::Bus { kind, .. }, .. } = event.kind else {
@@ -206,7 +219,7 @@ fn vote_requests(context: &Context, position: usize, started: &Event) -> Vec<Mes
     context.history.trace.from(position).take(BROADCAST_MAX).filter_map(request).collect()
 }
 
-/// The votes that were granted in an epoch so far.
+/// Returns the votes granted so far in `epoch`.
 fn votes(context: &Context, epoch: u64) -> Vec<Message> {
     let vote = |&(position, event): &(usize, &Event)| {
         let EventKind::Fact(fact) = &event.kind else { return None };
@@ -218,7 +231,7 @@ fn votes(context: &Context, epoch: u64) -> Vec<Message> {
     context.history.facts.iter().filter_map(vote).collect()
 }
 
-/// The bus or replication message that caused an event.
+/// Returns the bus or replication message that caused `event`.
 fn brought(
     context: &Context,
     position: usize,
@@ -227,7 +240,8 @@ fn brought(
 ) -> Option<Message> {
     let trace = context.history.trace;
     let causes = std::iter::successors(Some(event), |event| trace.find(event.cause?));
-    // A fact has the time of its input; an earlier cause is only its history.
+    // A fact has the same timestamp as the input that caused it; earlier causes are not its
+    // trigger.
     let mut causes = causes.take(CAUSES_MAX).take_while(|it| fact.is_none() || it.at == event.at);
     causes.find_map(|cause| {
         let EventKind::Received { from: Some(from), what, .. } = &cause.kind else { return None };

@@ -1,4 +1,4 @@
-//! The scene: what the layers of the stage show at one moment.
+//! The scene: the contents of the stage's layers at one instant.
 //!
 //! [`Stage`] has the nodes, their roles and their slots. The scene adds one view per layer. Each
 //! reads the world at the shown moment and the recent events before it; none changes anything.
@@ -38,40 +38,51 @@ use crate::world::actor::Server;
 use crate::world::trace::Trace;
 use history::History;
 
-/// All layers at one moment.
+/// The contents of all layers at one instant.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Scene {
     /// Each node's port with its shard. A shard is named by the port of its first master, and keeps
     /// that name through failovers.
     pub shards: Vec<(u16, u16)>,
-    /// Empty above [`DETAILED_NODES_MAX`] nodes. Seen by one node, only that node.
+    /// The layers of each node. Empty above [`DETAILED_NODES_MAX`] nodes; in a single node's view,
+    /// only that node.
     pub nodes: Vec<NodeScene>,
+    /// The client cards.
     pub clients: Vec<ClientCard>,
     /// The messages that led to the shown event, oldest first.
     pub messages: Vec<Message>,
     /// The keys of the shown command.
     pub focus: Vec<KeyFocus>,
-    /// The positions of the requests of acknowledged writes that are lost by now.
+    /// The trace positions of the requests of acknowledged writes that have since been lost.
     pub lost_writes: Vec<usize>,
 }
 
 /// The layers of one node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct NodeScene {
+    /// The node's port.
     pub port: u16,
+    /// The keys layer.
     pub keys: Keys,
+    /// The node's client-facing settings, for the clients layer.
     pub access: Access,
+    /// The opinions layer: failure detection and elections.
     pub opinions: Opinions,
+    /// The replication layer.
     pub replication: Replication,
+    /// The disk layer.
     pub disk: Disk,
+    /// The memory layer.
     pub memory: Memory,
+    /// The channels layer: Pub/Sub and consumer groups.
     pub channels: Channels,
 }
 
-/// Larger clusters have no room for the layers of each node.
+/// The largest cluster for which per-node layers are computed; larger ones have no room to display
+/// them.
 pub const DETAILED_NODES_MAX: usize = 12;
 
-/// What every layer reads.
+/// The inputs shared by all layers.
 struct Context<'a> {
     world: &'a World,
     stage: &'a Stage,
@@ -87,13 +98,14 @@ struct Subject<'a> {
 }
 
 impl Scene {
+    /// Returns the layers of the node at `port`, if the scene has them.
     pub fn node(&self, port: u16) -> Option<&NodeScene> {
         self.nodes.iter().find(|node| node.port == port)
     }
 }
 
-/// The scene after the first `until` events. `world` must be at the time of that moment; `follow`
-/// names keys to show before all others.
+/// Builds the scene after the first `until` events. `world` must be in the state of that instant;
+/// `follow` lists keys to show before all others.
 pub fn scene(
     (world, trace): (&World, &Trace),
     moments: &Moments,

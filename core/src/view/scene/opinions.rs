@@ -9,40 +9,46 @@ use crate::words::{Span, Time};
 use crate::world::actor::Process;
 use crate::world::event::Event;
 
+/// The opinions layer of one node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Opinions {
-    /// The other nodes that it knows, in the order of their ports.
+    /// The ports of the other nodes that this node knows, sorted.
     pub knows: Vec<u16>,
-    /// Peers that it has forgotten and whose ban has not ended, with the time left.
+    /// Forgotten peers that are still blacklisted, with the time left.
     pub bans: Vec<(u16, Span)>,
-    /// The unflagged peer whose answer it has awaited longest, and for how long.
+    /// The unflagged peer whose pong has been outstanding longest, and for how long.
     pub awaits: Option<(u16, Span)>,
-    /// Its own `cluster-node-timeout`.
+    /// The node's `cluster-node-timeout`, in milliseconds.
     pub timeout_ms: u64,
+    /// The state of the node's own current or recent election.
     pub candidacy: Option<Candidacy>,
+    /// The vote that the node recently granted or denied.
     pub vote: Option<Vote>,
     /// Whether the process is in the middle of a slow command.
     pub is_busy: bool,
 }
 
-/// How far a replica's election, or a Sentinel's, has come.
+/// The state of a replica's or Sentinel's election.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Candidacy {
+    /// The replica, of this `rank`, will request votes after `left`.
     Waiting {
         rank: u64,
         left: Span,
     },
-    /// `needed` is 0 while it is not known, as for a Sentinel before the count.
+    /// Collecting votes. `needed` is 0 while unknown, as for a Sentinel before the count.
     Asking {
         epoch: u64,
         votes: u64,
         needed: u64,
     },
+    /// The election was won.
     Won {
         epoch: u64,
         votes: u64,
         needed: u64,
     },
+    /// The election timed out with too few votes.
     Expired {
         votes: u64,
         needed: u64,
@@ -51,17 +57,21 @@ pub enum Candidacy {
     DataTooOld,
 }
 
+/// A node's response to a vote request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Vote {
+    /// The node voted for the node at port `to` in `epoch`.
     Granted { epoch: u64, to: u16 },
+    /// The node denied its vote to the node at port `to`.
     Refused { to: u16 },
 }
 
-/// A shorter wait for a pong is an ordinary round trip.
+/// The shortest wait for a pong that is displayed; anything less is an ordinary round trip.
 const AWAITED_MIN_MS: u64 = 300;
-/// For how long a vote or a victory is shown.
+/// How long a vote or a won election is displayed.
 const RESULT_SHOWN: Span = Span::from_secs(3);
-/// For how long an election is shown whose master is not flagged FAIL: the manual failover timeout.
+/// How long an election is displayed if the master is not flagged FAIL: the manual failover
+/// timeout.
 const MANUAL_SHOWN: Span = Span::from_secs(5);
 /// `CLUSTER_BLACKLIST_TTL`.
 const BAN: Span = Span::from_secs(60);
@@ -136,7 +146,7 @@ impl Opinions {
     }
 }
 
-/// `age` is the time since the fact.
+/// Returns the election state after applying `fact`, which occurred `age` ago.
 fn candidacy_after(before: Option<Candidacy>, fact: &Fact, age: Span) -> Option<Candidacy> {
     Some(match *fact {
         Fact::ElectionScheduled { rank, delay_ms, .. } => Candidacy::Waiting {

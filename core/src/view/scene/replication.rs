@@ -6,36 +6,44 @@ use super::{Context, Subject};
 use crate::node::{Fact, LinkPhase};
 use crate::words::Span;
 
+/// The replication layer of one node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Replication {
+    /// The node's replication offset.
     pub offset: u64,
     /// The bytes in the backlog, and `repl-backlog-size`.
     pub backlog: (u64, u64),
+    /// Whether the node has paused client writes.
     pub are_writes_paused: bool,
-    /// The link to its master; `None` unless it is a replica.
+    /// The state of the link to the master; `None` unless the node is a replica.
     pub link: Option<Link>,
     /// A resync that has just ended.
     pub resync: Option<Resync>,
 }
 
+/// The state of a replica's link to its master.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Link {
+    /// Not connected.
     Down,
-    /// It waits for a snapshot.
+    /// Waiting for a snapshot.
     Syncing,
-    /// Connected. `writes` is how many it lacks; `None` if there are too many to count.
+    /// Connected. `writes` is the replica's lag in writes; `None` if there are too many to count.
     Up {
         writes: Option<u64>,
     },
 }
 
+/// The kind of a completed resynchronization.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Resync {
+    /// A full resync from a snapshot.
     Full,
+    /// A partial resync from the backlog.
     Partial,
 }
 
-/// For how long a resync is shown.
+/// How long a completed resync is displayed.
 const RESYNC_SHOWN: Span = Span::from_secs(2);
 
 pub(super) fn of(context: &Context, subject: &Subject) -> Replication {

@@ -1,11 +1,11 @@
-//! A reply in one line, for the label of its message.
+//! One-line summaries of replies, for message labels.
 
 use super::messages::TEXT_MAX;
 use crate::data::{PrintForm, Reply, print_reply};
 use crate::view::counted;
 use crate::view::events::shortened;
 
-/// The fields that stand for a section of INFO or for CLUSTER INFO, the most telling first.
+/// The fields that summarize an INFO section or CLUSTER INFO, most informative first.
 const FIELDS: [&str; 10] = [
     "cluster_state",
     "cluster_known_nodes",
@@ -39,7 +39,7 @@ fn flatten(reply: &Reply, items: &mut Vec<String>) {
         Reply::Array(parts) | Reply::Set(parts) if !parts.is_empty() => {
             parts.iter().take(ITEMS_MAX).for_each(|part| match part {
                 Reply::Integer(number) => items.push(number.to_string()),
-                // All simulated nodes have this address, so the port says it all.
+                // All simulated nodes have this address, so the port is enough.
                 Reply::Bulk(host) if host == "127.0.0.1" => {}
                 part => flatten(part, items),
             });
@@ -51,7 +51,7 @@ fn flatten(reply: &Reply, items: &mut Vec<String>) {
     }
 }
 
-/// A text of several lines: INFO, CLUSTER INFO, CLUSTER NODES, or else its first line.
+/// Summarizes a multi-line reply: INFO, CLUSTER INFO, CLUSTER NODES, or else its first line.
 fn report(text: &str) -> String {
     let field = |name: &str| text.lines().find(|it| it.split(':').next() == Some(name));
     let mut fields: Vec<&str> = FIELDS.into_iter().filter_map(field).collect();

@@ -7,7 +7,7 @@ use super::Context;
 use super::journal::Journal;
 use crate::view::{RoleOnStage, Stage};
 
-/// Each node's port with the name of its shard.
+/// Returns each node's port with its shard's name (the port of the shard's first master).
 pub(super) fn of(context: &Context, journal: &Journal) -> Vec<(u16, u16)> {
     let setup = context.world.setup();
     let founded = setup.masters.saturating_mul(setup.replicas.saturating_add(1));
@@ -39,9 +39,9 @@ pub(super) fn of(context: &Context, journal: &Journal) -> Vec<(u16, u16)> {
     nodes.map(|node| (node.port, shard(&shards, root(context.stage, node.port)))).collect()
 }
 
-/// The master at the end of a node's chain of replication.
+/// Returns the master at the top of a node's replication chain.
 fn root(stage: &Stage, mut port: u16) -> u16 {
-    // Two nodes can follow each other for a moment, so the walk is bounded.
+    // Two nodes can briefly replicate each other, so the walk is bounded.
     for _ in 0..4 {
         let found = stage.nodes.binary_search_by_key(&port, |node| node.port).ok();
         match found.map(|index| stage.nodes[index].role) {

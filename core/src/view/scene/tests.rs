@@ -1,4 +1,4 @@
-//! The layers of short runs.
+//! Tests of the scene's layers after short runs.
 
 use super::*;
 use crate::view::stage;
@@ -6,7 +6,7 @@ use crate::world::session::Session;
 use crate::world::setup::Setup;
 use crate::world::step::Step;
 
-/// The scene at the end of these steps, in a cluster of three masters with a replica each.
+/// Returns the scene after the steps `lines`, in a cluster of three masters with one replica each.
 fn after(lines: &[&str]) -> Scene {
     let mut setup = Setup::default();
     setup.config.node_timeout_ms = 2_000;

@@ -1,4 +1,4 @@
-//! The connections of one client, and the bytes that wait on them for the rest of a reply.
+//! A client's connections and their read buffers.
 
 use bytes::BytesMut;
 
@@ -7,15 +7,15 @@ use super::push::Listening;
 use crate::data::{Reply, decode_reply};
 use crate::words::ConnId;
 
-/// A connection that the client opened.
+/// A connection opened by the client.
 #[derive(Clone, Debug)]
 pub(super) struct Link {
     pub conn: ConnId,
     pub to: Endpoint,
     pub state: LinkState,
-    /// What it subscribed to there.
+    /// The subscription counts on this connection.
     pub listening: Listening,
-    /// What came and is not yet a whole reply.
+    /// Received bytes that do not yet form a complete reply.
     pub rest: BytesMut,
 }
 
@@ -25,7 +25,7 @@ pub(super) enum LinkState {
     Open,
 }
 
-/// All connections of a client, in the order in which they were opened.
+/// A client's connections, in the order they were opened.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Links {
     list: Vec<Link>,
@@ -45,25 +45,25 @@ impl Links {
         out.push(ClientEffect::Connect { conn, to });
     }
 
-    /// The connection of this name.
+    /// Returns the connection with this ID.
     pub fn on(&mut self, conn: ConnId) -> Option<&mut Link> {
         self.list.iter_mut().find(|link| link.conn == conn)
     }
 
-    /// Forgets a connection that is gone already.
+    /// Removes a connection that is already closed.
     pub fn forget(&mut self, conn: ConnId) -> Option<Link> {
         let place = self.list.iter().position(|link| link.conn == conn)?;
         Some(self.list.remove(place))
     }
 
-    /// Closes the connection to a node, if there is one.
+    /// Closes the connection to `node`, if there is one.
     pub fn close(&mut self, node: Endpoint, out: &mut Vec<ClientEffect>) {
         if let Some(place) = self.list.iter().position(|link| link.to == node) {
             out.push(ClientEffect::Close { conn: self.list.remove(place).conn });
         }
     }
 
-    /// Closes the connections to all nodes but one.
+    /// Closes all connections except the one to `node`.
     pub fn close_others(&mut self, node: Endpoint, out: &mut Vec<ClientEffect>) {
         self.list.retain(|link| {
             if link.to != node {
@@ -73,8 +73,8 @@ impl Links {
         });
     }
 
-    /// The next whole reply of a connection. Bytes that are no reply are dropped with the rest: a
-    /// server never sends any.
+    /// Decodes the next complete reply on a connection. A protocol error, which no server produces,
+    /// clears the buffer.
     pub fn next_reply(&mut self, conn: ConnId) -> Option<Reply> {
         let link = self.on(conn)?;
         decode_reply(&mut link.rest).unwrap_or_else(|_| {

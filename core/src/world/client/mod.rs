@@ -1,20 +1,20 @@
-//! A client: the third kind of participant, as pure as a node.
+//! A simulated Redis client, implemented as a pure state machine like a node.
 //!
-//! The problem: what a cluster is like is felt at its clients, and there are three ways to be one.
-//! A *plain* client talks to one node and shows a redirect as the error that it is. A *following*
-//! one (`redis-cli -c`) goes where it is sent and stays there. An *aware* one keeps a map of slots,
-//! asks the owner at once, and mends the map when it turns out to be old.
+//! There are three kinds. A *plain* client talks to one node and shows a redirect as an error. A
+//! *following* client (`redis-cli -c`) follows redirects and stays at the new node. A
+//! cluster-*aware* client caches the slot map, sends each command directly to the slot's owner, and
+//! updates the map when it is stale.
 //!
-//! The idea: one state machine for all three. A command is a [`Request`] that turns to a node for
-//! an errand: the command itself, the ASKING before it, or the map of slots. Commands are answered
-//! one at a time, in the order in which they were asked; those behind wait. What differs between
-//! the three kinds is a row of [`Rules`].
+//! One state machine serves all three. Each command is a [`Request`] that goes through round trips
+//! of three types: the command itself, a preceding ASKING, or a slot map refresh. Requests are
+//! served one at a time, in FIFO order. The differences between the kinds are captured in
+//! [`Rules`].
 //!
-//! The rules as others have them: `redis-cli.c: cliSendCommand, cliReadReply, issueCommandRepeat`
-//! (Redis 7.0) for following, which ends no chain of redirects by itself, and sends ASKING as a
-//! round trip of its own. The aware client does what the common libraries agree on: at most five
-//! redirects, at most three failed nodes, two seconds for a silent one, and after a failure the map
-//! from a node that has not failed; if the map still names the one that did, it gives up.
+//! The following client mirrors `redis-cli.c: cliSendCommand, cliReadReply, issueCommandRepeat`
+//! (Redis 7.0): it does not limit redirects, and sends ASKING as a separate round trip. The aware
+//! client behaves like the common client libraries: at most five redirects, at most three failed
+//! nodes, and a two-second timeout. After a failure it fetches the slot map from a node that has
+//! not failed, and gives up if the map still names the failed one.
 
 mod links;
 mod port;
@@ -42,7 +42,7 @@ pub(super) use redirect::{SentOn, redirect};
 pub use request::PATIENCE;
 use request::{Errand, Request, Stage, TIMEOUT};
 
-/// In what the three kinds differ.
+/// The redirect limit, retry limit and timeout of a client kind.
 struct Rules {
     redirects_max: u32,
     failures_max: usize,
@@ -57,22 +57,22 @@ const fn rules(kind: ClientKind) -> Rules {
     }
 }
 
-/// A client and all that it knows.
+/// A simulated Redis client: its connections, slot cache and request queue.
 #[derive(Clone, Debug)]
 pub struct Client {
+    /// The client's kind: plain, following or cluster-aware.
     kind: ClientKind,
     patience: Span,
-    /// The node that it talks to when nothing says otherwise; where a following client was sent
-    /// last.
+    /// The default node; for a following client, the target of the last redirect.
     at: Endpoint,
     cache: SlotCache,
     links: Links,
-    /// The first is being answered; the others wait for their turn.
+    /// Pending requests in FIFO order; only the first is in flight.
     requests: VecDeque<Request>,
 }
 
 impl Client {
-    /// A client that begins at the node `via`. It connects when it first has something to ask.
+    /// Creates a client with the seed node `via`. It connects lazily, on the first command.
     pub fn new(kind: ClientKind, via: Endpoint) -> Client {
         Client {
             kind,
@@ -84,7 +84,7 @@ impl Client {
         }
     }
 
-    /// The same client, whose user waits so long for an answer before `(waiting)` is printed.
+    /// Sets how long a command may go unanswered before `(waiting)` is printed.
     pub fn with_patience(self, patience: Span) -> Client {
         Client { patience, ..self }
     }
@@ -93,28 +93,29 @@ impl Client {
         self.kind
     }
 
-    /// The node that it talks to when nothing says otherwise.
+    /// The default node, used when the slot cache names no owner.
     pub fn at(&self) -> Endpoint {
         self.at
     }
 
-    /// What it believes of the slots; empty unless it is aware.
+    /// The cached slot map; empty unless the client is cluster-aware.
     pub fn cache(&self) -> &SlotCache {
         &self.cache
     }
 
-    /// How many commands have no last word yet.
+    /// The number of commands that have neither completed nor failed.
     pub fn unanswered(&self) -> usize {
         self.requests.len()
     }
 
-    /// When it wants a [`ClientInput::Wake`], if nothing else happens; an early one does no harm.
+    /// The time at which the client next needs a [`ClientInput::Wake`]. Early wake-ups are
+    /// harmless.
     pub fn wakes_at(&self) -> Option<Time> {
         let patience = self.requests.iter().find_map(Request::patience_ends);
         patience.into_iter().chain(self.times_out_at()).min()
     }
 
-    /// Takes one input in; what it does about it is appended to `out`.
+    /// Handles one input and appends the resulting effects to `out`.
     pub fn handle(&mut self, now: Time, input: ClientInput, out: &mut Vec<ClientEffect>) {
         match input {
             ClientInput::Ask(args) => {
@@ -146,7 +147,8 @@ impl Client {
         }
     }
 
-    /// A listener sees at once that its connection is gone; anybody else with the next command.
+    /// Reports a closed connection immediately if it had subscriptions. Other clients notice with
+    /// their next command.
     fn miss_news(&self, link: &Link, out: &mut Vec<ClientEffect>) {
         let (node, asks) = (link.to, self.requests.front().and_then(|request| request.stage));
         if link.listening.is_any() && asks.is_none_or(|stage| stage.node != node) {
@@ -186,8 +188,8 @@ impl Client {
         self.on_failure(stage.node, how, now, out);
     }
 
-    /// Turns the first request to the node that should answer it; to the map of slots first, if
-    /// there is none yet.
+    /// Routes the first request to its slot's owner. An aware client with an empty cache fetches
+    /// the slot map first.
     fn dispatch(&mut self, now: Time, out: &mut Vec<ClientEffect>) {
         let Some(request) = self.requests.front() else { return };
         let owner = self.owner_of(request);
@@ -196,7 +198,7 @@ impl Client {
         self.turn_to(owner, errand, now, out);
     }
 
-    /// Turns the first request to a node, and sends it if the connection is there.
+    /// Directs the first request to `node`: sends it if connected, and connects otherwise.
     fn turn_to(&mut self, node: Endpoint, errand: Errand, now: Time, out: &mut Vec<ClientEffect>) {
         let Some(request) = self.requests.front_mut() else { return };
         request.stage = Some(Stage { node, errand, since: now, sent_on: None });
@@ -207,7 +209,7 @@ impl Client {
         }
     }
 
-    /// Sends what the first request waits to send to this node.
+    /// Sends the first request if it was waiting for the connection to `node`.
     fn on_link_up(&mut self, node: Endpoint, now: Time, out: &mut Vec<ClientEffect>) {
         let Some(conn) = self.links.to(node).map(|link| link.conn) else { return };
         let Some(request) = self.requests.front_mut() else { return };
@@ -230,7 +232,7 @@ impl Client {
         let Some(link) = self.links.on(conn) else { return };
         link.rest.extend_from_slice(&bytes);
         let node = link.to;
-        // What follows an answer at once is read with it.
+        // Pushes that arrive in the same chunk after a reply are printed with that reply.
         let mut timing = Timing::Late;
         while let Some(reply) = self.links.next_reply(conn) {
             if let Some(timing) = self.told_beside(conn, &reply, timing) {
@@ -238,7 +240,8 @@ impl Client {
                 continue;
             }
             let Some(request) = self.requests.front_mut() else { continue };
-            // If nobody asked, a server that closes says why before it does.
+            // An unsolicited reply is the error that a server sends before it closes the
+            // connection.
             let Some(stage) = request.stage_on(conn) else { continue };
             request.round_trips += u32::from(stage.errand != Errand::Refresh);
             match stage.errand {
@@ -250,7 +253,8 @@ impl Client {
         }
     }
 
-    /// When a reply is read that answers nothing; `None` if it is the answer.
+    /// Returns the timing with which to print `reply` if it is a push; `None` if it answers the
+    /// request. Also updates the subscription counts.
     fn told_beside(&mut self, conn: ConnId, reply: &Reply, timing: Timing) -> Option<Timing> {
         let request = self.requests.front().filter(|request| request.stage_on(conn).is_some());
         let listening = &mut self.links.on(conn)?.listening;
@@ -270,8 +274,7 @@ impl Client {
         }
     }
 
-    /// Takes the map of slots. A node that has none to give (it knows of no slots, or answers with
-    /// an error) leaves the client with what it has.
+    /// Handles the reply to CLUSTER SLOTS. An empty map or an error leaves the cache unchanged.
     fn on_map(&mut self, node: Endpoint, reply: Reply, now: Time, out: &mut Vec<ClientEffect>) {
         let found = SlotCache::from_reply(&reply, node).unwrap_or_default();
         let changed = if found == self.cache { News::Known } else { News::New };
@@ -288,15 +291,15 @@ impl Client {
         }
     }
 
-    /// The node to ask, if it has failed this request already: the cluster has no successor yet,
-    /// and to ask again at once would be no use.
+    /// Returns the first request's target and its failure, if that node has already failed this
+    /// request. No failover has happened yet, so an immediate retry is pointless.
     fn failure_of_owner(&self) -> Option<(Endpoint, Failure)> {
         let request = self.requests.front()?;
         let owner = self.owner_of(request);
         request.failed.iter().copied().find(|&(node, _)| node == owner)
     }
 
-    /// The node that is thought to answer a request.
+    /// Returns the cached owner of the request's slot, or the default node.
     fn owner_of(&self, request: &Request) -> Endpoint {
         let slot = first_key(&request.args).map(|key| slot_of_key(key));
         slot.and_then(|slot| self.cache.owner(slot)).unwrap_or(self.at)
@@ -330,7 +333,8 @@ impl Client {
         self.turn_to(to, errand, now, out);
     }
 
-    /// A node failed: if the first request depends on it, it is tried elsewhere or given up.
+    /// Handles a node failure: if the first request depends on that node, retries through another
+    /// one or gives up.
     fn on_failure(&mut self, node: Endpoint, how: Failure, now: Time, out: &mut Vec<ClientEffect>) {
         let Some(request) = self.requests.front_mut() else { return };
         if request.stage.is_none_or(|stage| stage.node != node) {
@@ -356,8 +360,8 @@ impl Client {
         }
     }
 
-    /// A node that may know better than the one that failed: the next one in the map after it, so
-    /// that not all clients ask the same, and none that failed this request before.
+    /// Picks the node to refresh the slot map from: the next one after the failed node, which
+    /// spreads the load, skipping nodes that have failed this request.
     fn helper(&self) -> Option<Endpoint> {
         let failed = &self.requests.front()?.failed;
         let mut known = self.cache.nodes();
@@ -371,7 +375,7 @@ impl Client {
         known.into_iter().find(|&node| !has_failed(node))
     }
 
-    /// Says the last word on the first request; the next one has its turn.
+    /// Completes the first request with its final note and dispatches the next one.
     fn finish(&mut self, last_word: ClientNote, now: Time, out: &mut Vec<ClientEffect>) {
         out.push(note(last_word));
         self.requests.pop_front();
@@ -379,7 +383,7 @@ impl Client {
     }
 }
 
-/// The key, or the shard channel, that decides which node is asked.
+/// Returns the key or shard channel by which a command is routed.
 fn first_key(args: &[Bytes]) -> Option<&Bytes> {
     let name = args.first()?;
     let named = |spec: &&Spec| name.eq_ignore_ascii_case(spec.name.as_bytes());

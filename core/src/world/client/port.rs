@@ -1,8 +1,8 @@
-//! The port of a client to the world: what comes in, what goes out, and what it notes.
+//! The inputs, effects and notes of a simulated client.
 //!
-//! As with a node, all that a client does is an effect. An effect is brought about by the note
-//! before it in the same list, or by the input itself if there is none: a redirect, for example, by
-//! the answer that named the other node.
+//! As with a node, all output of a client is an effect. The cause of an effect is the preceding
+//! note in the same list, or the input if there is none: a redirect, for example, is caused by the
+//! reply that named the other node.
 
 use std::net::SocketAddrV4;
 
@@ -13,149 +13,159 @@ pub use crate::data::Args;
 use crate::data::{PrintForm, Protocol, Reply, encode_reply};
 use crate::words::{ConnId, Digest, Slot, Span};
 
-/// Where a node serves clients.
+/// The address at which a node accepts clients.
 pub type Endpoint = SocketAddrV4;
 
-/// What happens to a client.
+/// An input to a client's state machine.
 #[derive(Clone, Debug)]
 pub enum ClientInput {
-    /// Somebody wants this command answered.
+    /// The user submits a command.
     Ask(Args),
-    /// The moment of [`super::Client::wakes_at`] has come.
+    /// The time returned by [`super::Client::wakes_at`] was reached.
     Wake,
+    /// The connection was established.
     LinkUp {
         conn: ConnId,
     },
+    /// The connection attempt failed.
     LinkRefused {
         conn: ConnId,
     },
-    /// The other side closed, or reset, the connection.
+    /// The peer closed or reset the connection.
     LinkClosed {
         conn: ConnId,
     },
+    /// Bytes arrived on the connection.
     Received {
         conn: ConnId,
         bytes: Bytes,
     },
 }
 
-/// What a client does.
+/// An output of a client's state machine, performed by the world.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ClientEffect {
+    /// Opens a connection to a node.
     Connect { conn: ConnId, to: Endpoint },
+    /// Writes bytes to a connection.
     Send { conn: ConnId, bytes: Bytes },
+    /// Closes a connection.
     Close { conn: ConnId },
+    /// Records a note in the trace.
     Note(ClientNote),
 }
 
-/// The two ways in which a node sends a client on.
+/// The kind of a cluster redirect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Redirect {
-    /// For good: the slot lives there.
+    /// `-MOVED`: the target node owns the slot.
     Moved,
-    /// For this once: the slot is on its way there.
+    /// `-ASK`: the slot is migrating; only this command goes to the target node.
     Ask,
 }
 
-/// What a client does after something went wrong.
+/// A client's reaction to a connection failure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Then {
-    /// It asks another node who serves the slot, and tries again.
+    /// Refreshes the slot map from another node and retries.
     TriesAgain,
-    /// It tells its user, who has to ask again.
+    /// Reports the failure to the user.
     GivesUp,
 }
 
-/// When an answer came.
+/// Whether output came before or after `(waiting)` was printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Timing {
+    /// Before `(waiting)` was printed.
     InTime,
-    /// After `(waiting)` had been printed.
+    /// After `(waiting)` was printed.
     Late,
 }
 
-/// How a connection failed a client.
+/// The way in which a client's connection failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Failure {
-    /// Nobody listens there.
+    /// The connection was refused.
     Refused,
-    /// The connection closed before the answer came.
+    /// The connection closed before the reply arrived.
     Closed,
-    /// No connection came about in time.
+    /// The connection attempt timed out.
     ConnectTimeout,
-    /// No answer came in time.
+    /// The reply timed out.
     ReplyTimeout,
 }
 
-/// The keys of a workload are numbered.
+/// The index of a key in the workload's key space.
 pub type KeyNumber = u32;
 
-/// Why a command of the workload came to nothing.
+/// The reason a workload command failed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refusal {
-    /// The node answered with this error.
+    /// The node replied with this error.
     Error(String),
-    /// No node answered.
+    /// The connection failed before a reply arrived.
     Failed(Failure),
 }
 
-/// What a client notices. Every round trip is one [`ClientNote::Asked`] and what answers it.
+/// A trace record made by a client. Each round trip is one [`ClientNote::Asked`] followed by its
+/// outcome.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ClientNote {
-    /// A command left for a node.
+    /// A command was sent to a node.
     Asked {
         node: Endpoint,
         args: Args,
     },
-    /// The node has sent the client on.
+    /// The node replied with a redirect, which the client follows.
     Redirected {
         kind: Redirect,
         slot: Slot,
         to: Endpoint,
-        /// The name of the host, if that was said instead of its address.
+        /// The target's hostname, if the redirect gave one instead of an IP address.
         host: Option<Box<str>>,
         timing: Timing,
     },
-    /// The last word on a command: what its user sees.
+    /// The final reply to a command, as shown to the user.
     Answered {
         node: Endpoint,
         reply: Reply,
-        /// How a terminal shows it; that depends on the command.
+        /// The `redis-cli` output format, which depends on the command.
         form: PrintForm,
         round_trips: u32,
         waited: Span,
         timing: Timing,
     },
-    /// A command that had no answer within a second.
+    /// A command is still unanswered after the waiting threshold (one second by default).
     Waiting {
         since: Span,
     },
-    /// Pub/sub: what nobody asked for at this moment, or the further replies to one command.
+    /// A push: an unsolicited pub/sub message, or an additional reply to one command.
     Pushed {
         node: Endpoint,
         news: Reply,
         timing: Timing,
     },
+    /// The connection to a node failed.
     Failed {
         node: Endpoint,
         how: Failure,
         then: Then,
         timing: Timing,
     },
-    /// The map of slots was asked for anew; `changed` says whether it was news.
+    /// The slot map was fetched; `changed` tells whether it differed from the cache.
     CacheRefreshed {
         from: Endpoint,
         runs: u32,
         changed: News,
     },
-    /// A write of the workload was acknowledged.
+    /// A workload write was acknowledged.
     WriteAcknowledged {
         by: Endpoint,
         key: KeyNumber,
         value: u64,
         waited: Span,
     },
-    /// A read of the workload was answered; `acknowledged` is the least value that would be fresh.
+    /// A workload read was answered; a value below `acknowledged` is stale.
     ReadAnswered {
         by: Endpoint,
         key: KeyNumber,
@@ -163,7 +173,7 @@ pub enum ClientNote {
         acknowledged: Option<u64>,
         waited: Span,
     },
-    /// A command of the workload failed. A write may have happened all the same.
+    /// A workload command failed. A write may still have been applied.
     NotAcknowledged {
         key: KeyNumber,
         why: Refusal,
@@ -171,15 +181,17 @@ pub enum ClientNote {
     },
 }
 
-/// Whether something heard was known already.
+/// Whether a fetched slot map differs from the cached one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum News {
+    /// The map is unchanged.
     Known,
+    /// The map has changed.
     New,
 }
 
 impl ClientNote {
-    /// Whether this note is the end of a command, after which the next one may be asked.
+    /// Returns whether this note completes a command, so that the next one may be sent.
     pub fn is_last_word(&self) -> bool {
         match self {
             ClientNote::Answered { .. } => true,
@@ -195,7 +207,7 @@ impl ClientNote {
         }
     }
 
-    /// Takes the note into a digest.
+    /// Adds the note to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         match self {
             ClientNote::Asked { node, args } => {

@@ -1,16 +1,16 @@
-//! News: what a node says to a listener without being asked.
+//! Distinguishing pushes (pub/sub messages, MONITOR lines) from command replies.
 //!
-//! The problem: in RESP2 a message of pub/sub looks like any array, and a client must not take it
-//! for the answer that it waits for. The idea: a client knows whether it listens on a connection,
-//! since each subscription is confirmed with how many there are now; and on such a connection
-//! nothing but news begins with these words. In RESP3 news are marked as pushes. A line of MONITOR
-//! is a simple reply that begins with a time and an address, as no answer does.
+//! In RESP2 a pub/sub message is an ordinary array, and must not be mistaken for the pending reply.
+//! The client tracks whether a connection is subscribed, since every confirmation carries the
+//! subscription count; on such a connection only pushes begin with the pub/sub keywords. RESP3 has
+//! a push type. A MONITOR line is a simple string that begins with a timestamp and an address,
+//! which no reply does.
 
 use bytes::Bytes;
 
 use crate::data::Reply;
 
-/// How much a client has subscribed to on a connection, as it was last told.
+/// The subscription counts of a connection, as last confirmed by the server.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Listening {
     channels: i64,
@@ -22,11 +22,12 @@ impl Listening {
         self.channels > 0 || self.shard_channels > 0
     }
 
-    /// Takes in what a confirmation says; those of shard channels are counted apart.
+    /// Updates the counts if `reply` is a (un)subscribe confirmation. Shard channels are counted
+    /// separately.
     pub fn hear(&mut self, reply: &Reply) {
         let (Reply::Array(parts) | Reply::Push(parts)) = reply else { return };
         if parts.iter().any(|part| matches!(part, Reply::Array(_) | Reply::Push(_))) {
-            // The reply of EXEC.
+            // The reply of EXEC, which may contain confirmations.
             return parts.iter().for_each(|part| self.hear(part));
         }
         if let (Some(News::Confirmation), [Reply::Bulk(word), _, Reply::Integer(count)]) =
@@ -40,9 +41,9 @@ impl Listening {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum News {
-    /// Somebody published something, or changed a key that the client tracks.
+    /// A published message, a tracking invalidation or a MONITOR line.
     Message,
-    /// A subscription began or ended; also without being asked, when a slot leaves its shard.
+    /// A subscribe or unsubscribe confirmation; sent unsolicited when a slot leaves its shard.
     Confirmation,
 }
 
@@ -50,7 +51,7 @@ const MESSAGES: [&[u8]; 3] = [b"message", b"pmessage", b"smessage"];
 const CONFIRMATIONS: [&[u8]; 6] =
     [b"subscribe", b"unsubscribe", b"psubscribe", b"punsubscribe", b"ssubscribe", b"sunsubscribe"];
 
-/// What kind of news a reply is, if it is any.
+/// Classifies a reply as a push; `None` for an ordinary reply.
 pub(super) fn news(reply: &Reply, listening: Listening) -> Option<News> {
     let (parts, is_marked) = match reply {
         Reply::Simple(line) if is_of_monitor(line) => return Some(News::Message),
@@ -68,19 +69,19 @@ pub(super) fn news(reply: &Reply, listening: Listening) -> Option<News> {
     if confirms { Some(News::Confirmation) } else { is_marked.then_some(News::Message) }
 }
 
-/// Whether a line shows the call of another client.
+/// Returns whether a simple string is a line of MONITOR output.
 fn is_of_monitor(line: &str) -> bool {
     let Some((time, rest)) = line.split_once(" [") else { return false };
     time.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.') && rest.contains("] \"")
 }
 
-/// Whether a command ends all subscriptions, if only with the connection.
+/// Returns whether a command ends all subscriptions (RESET, QUIT).
 pub(super) fn ends_listening(args: &[Bytes]) -> bool {
     let is = |word: &[u8]| args.first().is_some_and(|name| name.eq_ignore_ascii_case(word));
     is(b"reset") || is(b"quit")
 }
 
-/// Whether a command is answered by confirmations.
+/// Returns whether a command is answered with (un)subscribe confirmations.
 pub(super) fn asks_for_confirmation(args: &[Bytes]) -> bool {
     let name = args.first().map(|name| name.to_ascii_lowercase());
     name.is_some_and(|name| CONFIRMATIONS.contains(&&*name))

@@ -1,12 +1,12 @@
-//! The two errors that send a client to another node.
+//! Parsing of `-MOVED` and `-ASK` redirects.
 //!
-//! The rule (Redis 7.0, `cluster.c: clusterRedirectClient`): `MOVED slot host:port` and
-//! `ASK slot host:port`. A node that does not know its own address, or that was told to, leaves the
-//! host empty, which means the host that was asked. A host may also be a name; where the node knows
-//! none, it says `?`.
+//! The format (Redis 7.0, `cluster.c: clusterRedirectClient`) is `MOVED slot host:port` and
+//! `ASK slot host:port`. A node that does not know its own address, or is configured to omit it,
+//! leaves the host empty, meaning the host that the command was sent to. The host may also be a
+//! hostname, or `?` if the node has none.
 //!
-//! How we differ: every name is that of the one address that all nodes have. To follow `?` is an
-//! error of the resolver at a real client; here the redirect is shown as the error that it is.
+//! Differences from Redis: every hostname resolves to the one address that all nodes share. A real
+//! client fails to resolve `?`; here the redirect is shown as an ordinary error.
 
 use std::net::Ipv4Addr;
 
@@ -14,17 +14,17 @@ use super::port::{Endpoint, Redirect};
 use crate::data::Reply;
 use crate::words::Slot;
 
-/// Where an answer sends its client.
+/// A parsed `-MOVED` or `-ASK` redirect.
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::world) struct SentOn {
     pub kind: Redirect,
     pub slot: Slot,
     pub to: Endpoint,
-    /// The host's name, if that was said instead of its address.
+    /// The target's hostname, if the redirect gave one instead of an IP address.
     pub host: Option<Box<str>>,
 }
 
-/// Where an answer sends its client; `None` if it is any other answer.
+/// Parses a redirect received from the node `asked`; `None` for any other reply.
 pub(in crate::world) fn redirect(reply: &Reply, asked: Endpoint) -> Option<SentOn> {
     let Reply::Error(text) = reply else {
         return None;
@@ -43,7 +43,8 @@ pub(in crate::world) fn redirect(reply: &Reply, asked: Endpoint) -> Option<SentO
     Some(SentOn { kind, slot, to, host: is_name.then(|| host.into()) })
 }
 
-/// The address of a host; nothing said means the one that was asked.
+/// Resolves the host of a redirect: `asked` if it is empty, `None` for `?`, and the loopback
+/// address for a hostname.
 pub fn resolve(host: &str, asked: Ipv4Addr) -> Option<Ipv4Addr> {
     match host {
         "" => Some(asked),

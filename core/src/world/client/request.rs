@@ -1,23 +1,23 @@
-//! One command on its way to an answer.
+//! The state of one pending client command.
 
 use super::port::{Args, Endpoint, Failure, Timing};
 use crate::data::{Flags, row};
 use crate::words::{ConnId, Span, Time};
 
-/// How long a user waits before `(waiting)` is printed, if nobody says otherwise.
+/// The default time a command may go unanswered before `(waiting)` is printed.
 pub const PATIENCE: Span = Span::from_secs(1);
-/// How long an aware client waits for a connection or a reply before it tries elsewhere. It waits
-/// for the reply to a blocking command as long as that takes.
+/// The connect and reply timeout of an aware client. It does not apply to the reply of a blocking
+/// command.
 pub(super) const TIMEOUT: Span = Span::from_secs(2);
 
-/// What the client waits for at a node.
+/// The reply that a request is currently waiting for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Errand {
-    /// The answer to the command.
+    /// The reply to the command itself.
     Command,
-    /// The OK to ASKING, after which the command may be sent.
+    /// The OK to ASKING, which precedes the command.
     Asking,
-    /// The map of slots.
+    /// The reply to CLUSTER SLOTS.
     Refresh,
 }
 
@@ -28,27 +28,27 @@ enum Patience {
     Lost,
 }
 
-/// Where the request stands: which node it turned to, for what, and since when.
+/// A request's current round trip: its target node, phase and start time.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Stage {
     pub node: Endpoint,
     pub errand: Errand,
     pub since: Time,
-    /// The connection on which it was sent; `None` while the connection is being opened.
+    /// The connection on which it was sent; `None` while connecting.
     pub sent_on: Option<ConnId>,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct Request {
     pub args: Args,
-    /// Whether the node may take its time, as with BLPOP.
+    /// Whether the command is a blocking one, such as BLPOP.
     pub may_block: bool,
     pub asked_at: Time,
-    /// `None` until its turn comes.
+    /// The current round trip; `None` while the request is queued.
     pub stage: Option<Stage>,
     pub round_trips: u32,
     pub redirects: u32,
-    /// The nodes that failed this request, and how.
+    /// The nodes that have failed this request, each with its failure.
     pub failed: Vec<(Endpoint, Failure)>,
     patience: Patience,
 }
@@ -68,12 +68,12 @@ impl Request {
         }
     }
 
-    /// Where the request stands, if it was sent on this connection.
+    /// Returns the current round trip if it was sent on `conn`.
     pub fn stage_on(&self, conn: ConnId) -> Option<Stage> {
         self.stage.filter(|stage| stage.sent_on == Some(conn))
     }
 
-    /// When `(waiting)` is due; `None` if it has been printed.
+    /// The time at which to print `(waiting)`; `None` once it has been printed.
     pub fn patience_ends(&self) -> Option<Time> {
         match self.patience {
             Patience::Until(end) => Some(end),

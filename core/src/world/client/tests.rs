@@ -1,4 +1,4 @@
-//! The three kinds against servers that answer from a table.
+//! Tests of the three client kinds against mock servers.
 
 use bytes::BytesMut;
 
@@ -15,14 +15,14 @@ fn args(line: &str) -> Args {
     line.split(' ').map(|word| Bytes::copy_from_slice(word.as_bytes())).collect()
 }
 
-/// What stands behind a port.
+/// The behaviour of a mock server.
 enum Server {
     Answers(fn(&str) -> Reply),
     Refuses,
     Silent,
 }
 
-/// A client and the servers around it; every answer takes a millisecond.
+/// A client connected to mock servers; every reply takes one millisecond.
 struct Stage {
     client: Client,
     servers: Vec<(u16, Server)>,

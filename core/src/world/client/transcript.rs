@@ -1,16 +1,16 @@
-//! What a user of `redis-cli` reads.
+//! Formatting of client notes as `redis-cli` output.
 //!
-//! The rule (Redis 7.0, `redis-cli.c: cliReadReply, cliConnect, cliPrintContextError`): replies in
-//! the form of `--no-raw`; one line for each redirect that is followed; two sentences for a
-//! connection that is refused or closed. Two lines are ours, since a transcript has no blinking
-//! cursor: `(waiting)` after a second without an answer, and `NAME< ...` before what comes later.
+//! As in Redis 7.0 (`redis-cli.c: cliReadReply, cliConnect,
+//! cliPrintContextError`): replies in `--no-raw` format, one line for each redirect followed, and
+//! the messages for a refused or closed connection. Two additions show delays in a static
+//! transcript: `(waiting)` after a second without a reply, and the prefix `NAME< ` on later output.
 
 use super::port::{ClientNote, Failure, Then, Timing};
 use crate::data::{PrintForm, Reply, print_reply};
 use crate::world::step::ClientKind;
 
 impl ClientNote {
-    /// The lines that this note prints at the terminal of a client called `name`.
+    /// Returns the lines that this note prints on the terminal of the client `name`.
     pub fn lines(&self, name: &str, kind: ClientKind) -> Vec<String> {
         match self {
             ClientNote::Asked { .. }

@@ -1,37 +1,38 @@
-//! Heartbeats under way in a lull: a wheel of microseconds.
+//! A timing wheel of the heartbeats in flight during a fast-forward, with one bucket per
+//! microsecond.
 //!
-//! No heartbeat takes longer than half a turn of the wheel, so each of its places holds those that
-//! arrive in one microsecond, in the order in which they were sent. Their memory is used again.
+//! No delay exceeds half a revolution, so each bucket holds the heartbeats that arrive in one
+//! microsecond, in send order. Their storage is reused.
 
 use super::super::yard::{Line, Yard};
 use crate::node::Kind;
 
-/// The longest way that a heartbeat may take, in microseconds.
+/// The maximum heartbeat delay, in microseconds.
 pub const LONGEST_US: u32 = TURN_US / 2 - 1;
 const TURN_US: u32 = 1_024;
 const WORDS: usize = TURN_US as usize / 64;
 
-/// A heartbeat as its receiver needs it.
+/// The compact form of a ping or pong in flight.
 #[derive(Clone, Copy)]
 pub struct Heartbeat {
     pub from: u16,
     pub to: u16,
     pub kind: Kind,
-    /// When it left, as `tables` counts it.
+    /// The version of the gossip tables when the heartbeat was sent.
     pub moment: u32,
-    /// The draw from which follows of whom it tells.
+    /// RNG seed that selects this heartbeat's gossip entries.
     pub number: u64,
 }
 
-/// All that is under way.
+/// The heartbeats in flight, ordered by arrival time and then by sequence number.
 pub struct Flights {
-    /// What arrives in each microsecond.
+    /// One FIFO bucket per microsecond.
     wheel: Vec<Line>,
-    /// The heartbeats, each with the number that its sending got.
+    /// Storage for the heartbeats, each with its queue sequence number.
     yard: Yard<(u64, Heartbeat)>,
-    /// A bit for each microsecond in which anything arrives.
+    /// A bitmap of the non-empty buckets.
     taken: [u64; WORDS],
-    /// Nothing arrives before this.
+    /// A lower bound on all arrival times.
     now_us: u32,
 }
 
@@ -41,7 +42,7 @@ impl Flights {
         Flights { wheel, yard: Yard::default(), taken: [0; WORDS], now_us: 0 }
     }
 
-    /// Sends one that arrives at `there_us`.
+    /// Schedules a heartbeat to arrive at `there_us`.
     pub fn add(&mut self, heartbeat: Heartbeat, (now_us, there_us): (u32, u32), sequence: u64) {
         if self.yard.is_empty() {
             self.now_us = now_us;
@@ -51,8 +52,8 @@ impl Flights {
         self.yard.push(&mut self.wheel[turn], (sequence, heartbeat));
     }
 
-    /// Takes out the next one that arrives before this microsecond, or in it if it was sent before
-    /// this number was given out; and when.
+    /// Removes the next heartbeat if its (arrival time, sequence number) is less than `end`.
+    /// Returns it with its arrival time.
     pub fn land_before(&mut self, end: (u32, u64)) -> Option<(u32, Heartbeat)> {
         let at_us = self.next_us()?;
         let turn = (at_us % TURN_US) as usize;
@@ -69,7 +70,7 @@ impl Flights {
         Some((at_us, heartbeat))
     }
 
-    /// When the next one arrives.
+    /// Returns the earliest arrival time.
     fn next_us(&self) -> Option<u32> {
         if self.yard.is_empty() {
             return None;
@@ -92,7 +93,7 @@ mod tests {
     use super::*;
     use crate::words::Dice;
 
-    /// Beside a list that is sorted anew each time.
+    /// Compares the wheel with a sorted list as the model.
     #[test]
     fn heartbeats_arrive_in_the_order_of_time_and_of_sending() {
         let mut dice = Dice::new(1, "flights", 0);

@@ -1,10 +1,10 @@
-//! Taking over from the nodes when a lull begins, and handing back when it ends.
+//! Entering and leaving fast-forward: moving heartbeat state out of the nodes and back.
 //!
-//! A lull begins if nothing is under way on the bus, all nodes are calm and know one another, and
-//! each would read the header of each other one without news. It ends before the first thing in the
-//! queue that is neither a timer of a node nor part of a stream of writes. What is sent so late
-//! that it arrives only then is written by its sender itself, as ever; for that, the sender gets
-//! its times and dice back.
+//! Fast-forward begins if nothing is in flight on the bus, all nodes are quiescent and know each
+//! other, and no node's header would change another's view. It ends before the first queue entry
+//! that is neither a cron tick nor replication traffic. A heartbeat that would arrive after the end
+//! is built by its sender in the normal way; for that, the sender's timestamps and RNG are
+//! restored.
 
 use super::super::World;
 use super::super::pipe::{self, Load, Segment};
@@ -15,17 +15,19 @@ use super::{Late, Link, Lull, Member, Record, Sent, Tie};
 use crate::node::{Exchanged, Kind, Packet, PeerIdx, Shared};
 use crate::words::{ActorId, ConnId, Span, Time};
 
-/// To begin and to end a lull takes about as long as so much time without one.
+/// The shortest worthwhile fast-forward: entering and leaving costs about as much as simulating
+/// this long.
 const SHORTEST: Span = Span::from_millis(400);
-/// The longest one: its times and the headers of a node have small numbers.
+/// The longest fast-forward, so that times and header indices fit their small integer types.
 const LONGEST: Span = Span::from_secs(1_000);
-/// How long nobody looks again when there was none.
+/// The back-off after a failed attempt to fast-forward.
 const UNREST: Span = Span::from_millis(500);
-/// The link between a node and itself.
+/// The dummy connection ID for a node's link to itself.
 const NOBODYS: ConnId = ConnId(0);
 
 impl Lull {
-    /// Takes over, if there is a lull that is worth it.
+    /// Takes over the nodes' heartbeat state; `None` if the cluster is not quiescent for long
+    /// enough.
     pub(super) fn begin(world: &mut World, until: Time) -> Option<Lull> {
         let begins = world.now();
         let delay = world.network.calm_delay()?;
@@ -89,7 +91,8 @@ impl Lull {
         (0..count).all(|at| lull.knows_links(at, world)).then_some(lull)
     }
 
-    /// Takes over what a member holds of each other one, if that has no news for it.
+    /// Copies the pair states and links of the node `at`; `None` if a ping is pending, a link is
+    /// not idle, or a peer's header would change its view.
     fn take_ties(&mut self, at: usize, world: &mut World) -> Option<()> {
         let actor = self.members[at].actor;
         let mut ties = vec![None; self.members.len()];
@@ -127,7 +130,7 @@ impl Lull {
         Some(())
     }
 
-    /// Notes whose stream of writes a member follows.
+    /// Marks the replication link between the node `at` and its master.
     fn note_kin(&mut self, at: usize, world: &World) {
         let actor = self.members[at].actor;
         let link = world.server(actor).and_then(|server| server.node.replication().source_link());
@@ -138,7 +141,7 @@ impl Lull {
         }
     }
 
-    /// Whether a member takes the links that others have opened to it for theirs.
+    /// Returns whether the node `at` has associated each inbound link with the peer that opened it.
     fn knows_links(&self, at: usize, world: &World) -> bool {
         let Some(server) = world.server(self.members[at].actor) else { return false };
         self.peers_of(at).skip(1).all(|(row, peer)| {
@@ -147,13 +150,14 @@ impl Lull {
         })
     }
 
-    /// The rows of a member's table, and whose they are; its own comes first.
+    /// Returns the peer table entries of the node `at`, each with its node index; the node itself
+    /// is first.
     fn peers_of(&self, at: usize) -> impl Iterator<Item = (PeerIdx, usize)> {
         let order = &self.order[at * self.members.len()..];
         self.records[at].rows.iter().zip(order).map(|(&row, &peer)| (row, usize::from(peer)))
     }
 
-    /// A member writes a heartbeat by itself.
+    /// Has the node `from` build a full heartbeat message.
     pub(super) fn write_out(&mut self, kind: Kind, from: usize, world: &mut World) -> Shared {
         self.give_times(from, world);
         self.swap_dice(from, world);
@@ -162,7 +166,7 @@ impl Lull {
         message
     }
 
-    /// A member's table shows what it has heard in the lull.
+    /// Writes the heartbeat timestamps and offsets back to the peer table of the node `at`.
     fn give_times(&self, at: usize, world: &mut World) {
         let (node, server) = self.node_mut(at, world).halves();
         for (row, peer) in self.peers_of(at) {
@@ -188,7 +192,7 @@ impl Lull {
         }
     }
 
-    /// The last heartbeat of a kind that arrives before the end, if there was one.
+    /// Returns the last heartbeat of this kind that arrives before the end, if any.
     fn last_come(&self, kind: Kind, from: usize, to: usize) -> Option<Sent> {
         let tie = &self.ties[from * self.members.len() + to];
         let mut last = if kind == Kind::Ping { tie.asked } else { tie.answered };
@@ -206,7 +210,8 @@ impl Lull {
         self.tables.clock_of(self.tables.millis(micros))
     }
 
-    /// Everybody goes on as if there had been no lull.
+    /// Restores nodes, connections and in-flight heartbeats to the state that normal simulation
+    /// would have reached.
     pub(super) fn hand_back(mut self, world: &mut World) {
         let epoch = world.epoch();
         for at in 0..self.members.len() {
@@ -232,7 +237,8 @@ impl Lull {
         }
     }
 
-    /// The connections that a member has opened, and the paths from it, have carried heartbeats.
+    /// Updates the outbound links of the node `at`, and the RNGs of its paths, for the heartbeats
+    /// they carried.
     fn resume_links(&self, at: usize, world: &mut World) {
         let count = self.members.len();
         let times = |passed: Sent| {
@@ -251,7 +257,8 @@ impl Lull {
     }
 }
 
-/// All nodes, if each of them is calm and knows as many as there are.
+/// Returns the initial state of all nodes; `None` unless each is quiescent and knows all the
+/// others.
 fn members(world: &mut World) -> Option<Vec<(Member, Record)>> {
     let actors: Vec<ActorId> = world.servers().map(|(actor, _, _)| actor).collect();
     let is_calm = world.servers().all(|(_, _, server)| {

@@ -1,52 +1,52 @@
-//! When, as each node believes, each other one last answered: all tables side by side.
+//! The `pong_received` times of all nodes during a fast-forward, as matrices.
 //!
-//! A gossip entry says in which second its sender last had a pong of a third node. The receiver
-//! takes that over if it is later than what it knows and no ping of its own is pending. So next to
-//! the milliseconds stand the seconds, once as they are told and once as they would have to be
-//! exceeded: whether somebody can learn anything from somebody else is one look along two rows.
+//! A gossip entry carries the second in which its sender last had a pong from a third node. The
+//! receiver adopts it if it is later than its own value and it has no ping pending to that node. So
+//! beside the milliseconds there are two matrices of seconds: the values gossiped, and the
+//! thresholds they must exceed. Whether one node can learn anything from another is then a
+//! comparison of two rows.
 //!
-//! That look is taken when a message arrives, while the message tells what its sender believed when
-//! it left. The sender can only have heard of later pongs since then, so whoever can learn nothing
-//! from it now could not have learned anything then. Otherwise the past of its row tells what stood
-//! there.
+//! The comparison is made on arrival, while the message carries the sender's values at send time.
+//! These values only grow, so a receiver that can learn nothing from the current row could not have
+//! learned from the earlier one. Otherwise an undo log supplies the earlier values.
 
 use super::flights::{Heartbeat, LONGEST_US};
 use crate::node::{Drawn, draw_told};
 use crate::words::{Dice, Time};
 
-/// How far back a pong may lie, in seconds.
+/// The maximum representable age of a pong, in seconds.
 const MARGIN_S: u64 = 20_000;
-/// Of a node whose answer is awaited, nobody can tell anything new.
+/// The threshold for a node with a ping pending: no gossip exceeds it.
 const PENDING: i16 = i16::MAX;
-/// Nobody tells of itself.
+/// The gossiped value of a node about itself: it exceeds no threshold.
 const NEVER: i16 = i16::MIN;
-/// Rows have lengths that a processor can compare in strides.
+/// Rows are padded to a multiple of this length, for SIMD comparison.
 const STRIDE: usize = 16;
 
-/// One row for each node, in which each node has a place. Times count from a second before all of
-/// them.
+/// Matrices of pong times, with one row per observer and one column per peer. Times are relative to
+/// `zero_ms`, which precedes them all.
 pub struct Tables {
     width: usize,
     zero_ms: u64,
-    /// How far into its second the lull began.
+    /// The sub-second part of the clock when the fast-forward began, in microseconds.
     begins_us: u32,
     pong_ms: Vec<u32>,
-    /// The second of the last pong, as gossip tells it.
+    /// The second of the last pong, as sent in gossip.
     told_s: Vec<i16>,
-    /// The second that gossip must exceed to be believed; [`PENDING`] while a ping is.
+    /// The second that gossip must exceed to be adopted; [`PENDING`] while a ping is pending.
     known_s: Vec<i16>,
     past: Past,
-    /// The moment right after the last change of each row.
+    /// For each row, the version just after its last change.
     changed: Vec<u32>,
-    /// The number of the last message that told of each node.
+    /// For each node, the number of the last message that gossiped about it.
     telling: Vec<u32>,
     message: u32,
 }
 
-/// What stood in the rows when those messages left that are still under way.
+/// An undo log of the gossiped values, reaching back to the oldest message in flight.
 #[derive(Default)]
 struct Past {
-    /// How many changes are forgotten.
+    /// The number of changes discarded from the front of the log.
     forgotten: u32,
     changes: Vec<Change>,
 }
@@ -54,7 +54,7 @@ struct Past {
 #[derive(Clone, Copy)]
 struct Change {
     at_us: u32,
-    /// The place in all rows, and what stood there.
+    /// The matrix index of the changed cell; `before_s` is its previous value.
     place: u32,
     before_s: i16,
 }
@@ -66,7 +66,7 @@ impl Past {
 
     fn add(&mut self, change: Change) {
         if self.changes.len() == self.changes.capacity() {
-            // Nothing is under way for longer.
+            // No message stays in flight longer than this.
             let is_old = |old: &Change| old.at_us + LONGEST_US < change.at_us;
             let old = self.changes.partition_point(is_old);
             self.changes.drain(..old);
@@ -78,8 +78,8 @@ impl Past {
 }
 
 impl Tables {
-    /// Tables of so many nodes whose clocks show this time; none if it is too early, or if gossip
-    /// cannot tell it any more.
+    /// Creates tables for `nodes` nodes whose clocks show `clock`; `None` if that is before
+    /// `MARGIN_S` or overflows gossip's 32-bit seconds.
     pub fn new(nodes: usize, clock: Time) -> Option<Tables> {
         u32::try_from(clock.seconds() + MARGIN_S).ok()?;
         let width = nodes.next_multiple_of(STRIDE);
@@ -97,18 +97,18 @@ impl Tables {
         })
     }
 
-    /// The time that is so many microseconds after the beginning of the lull.
+    /// Converts microseconds since the fast-forward began to table milliseconds.
     pub fn millis(&self, now_us: u32) -> u32 {
         (MARGIN_S * 1_000) as u32 + (self.begins_us + now_us) / 1_000
     }
 
-    /// A time of a node's clock, if it can be told here.
+    /// Converts a node's clock time to table milliseconds; `None` if out of range.
     pub fn ms_of(&self, clock_ms: u64) -> Option<u32> {
         u32::try_from(clock_ms.checked_sub(self.zero_ms)?).ok()
     }
 
-    /// When a pong came before the lull. A clock that was changed may have it in the future, which
-    /// cannot be told here.
+    /// Converts a pong time from before the fast-forward; `None` if it is out of range or, after a
+    /// clock change, in the future.
     pub fn past_ms(&self, clock_ms: u64) -> Option<u32> {
         self.ms_of(clock_ms).filter(|&ms| ms <= self.millis(0))
     }
@@ -117,7 +117,7 @@ impl Tables {
         self.zero_ms + u64::from(ms)
     }
 
-    /// The last pong of `about` came to `at` at this time.
+    /// Sets the time at which `at` last received a pong from `about`.
     pub fn set_pong(&mut self, at: usize, about: usize, ms: u32) {
         let (place, pong_s) = (at * self.width + about, (ms / 1_000) as i16);
         self.pong_ms[place] = ms;
@@ -127,7 +127,7 @@ impl Tables {
         }
     }
 
-    /// A pong of `about` comes to `at`.
+    /// Records that `at` receives a pong from `about` now.
     pub fn hear_pong(&mut self, at: usize, about: usize, now_us: u32) {
         self.take_up(at, about, self.millis(now_us), now_us);
     }
@@ -142,7 +142,7 @@ impl Tables {
         }
     }
 
-    /// `at` pings `about`.
+    /// Marks a ping from `at` to `about` as pending.
     pub fn ping(&mut self, at: usize, about: usize) {
         self.known_s[at * self.width + about] = PENDING;
     }
@@ -155,26 +155,27 @@ impl Tables {
         self.known_s[at * self.width + about] == PENDING
     }
 
-    /// Whether any pong that `at` had is older than that.
+    /// Returns whether any pong time of `at` is older than `than_ms`.
     pub fn has_older(&self, at: usize, than_ms: u32) -> bool {
         let row = &self.pong_ms[at * self.width..][..self.width];
-        // Without an early end, the processor compares many at once.
+        // No short-circuit, so that the loop vectorises.
         row.iter().fold(false, |any, &pong_ms| any | (pong_ms < than_ms))
     }
 
-    /// A word for what everybody would tell now.
+    /// The current version of the gossiped values.
     pub fn moment(&self) -> u32 {
         self.past.moment()
     }
 
-    /// Whether `to` might learn anything from what `from` has heard.
+    /// Returns whether gossip from `from` could advance any pong time of `to`.
     pub fn may_teach(&self, from: usize, to: usize) -> bool {
         let told = &self.told_s[from * self.width..][..self.width];
         let known = &self.known_s[to * self.width..][..self.width];
         told.iter().zip(known).fold(false, |any, (told, known)| any | (told > known))
     }
 
-    /// A heartbeat arrives; `order` says whom its sender knows at which place.
+    /// Applies the gossip of an arriving heartbeat. `order` lists the sender's peers in node table
+    /// order.
     pub fn teach(&mut self, heartbeat: &Heartbeat, order: &[u16], now_us: u32) {
         let (from, to) = (usize::from(heartbeat.from), usize::from(heartbeat.to));
         self.message = self.message.wrapping_add(1);
@@ -194,10 +195,10 @@ impl Tables {
         });
     }
 
-    /// What `from` told of `about` at a moment that is not long ago.
+    /// Returns the second that `from` gossiped about `about` at a recent version of the tables.
     fn told_at(&self, from: usize, moment: u32, about: usize) -> i16 {
         let place = from * self.width + about;
-        // Most rows do not change while a message is under way.
+        // Most rows do not change while a message is in flight.
         if self.changed[from] <= moment {
             return self.told_s[place];
         }

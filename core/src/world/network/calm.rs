@@ -1,8 +1,8 @@
-//! Good weather: what the network has to know of lulls ([`super::super::lull`]).
+//! The network's support for fast-forwarding.
 //!
-//! While nothing is under way, cut, slow or lost, a segment takes as long as its path says, and
-//! nobody needs the connections to know when it arrives. Afterwards each pipe is told what has
-//! passed through it last, from which all that it remembers follows.
+//! While nothing is in flight and no path is cut, slow or filtered, a segment's delay depends only
+//! on its path, so arrival times can be computed without the connections. Afterwards each pipe's
+//! state is rebuilt from the last segment that passed through it.
 
 use super::super::connection::{End, EndState, Place, Side};
 use super::super::paths::Delay;
@@ -13,12 +13,14 @@ use crate::node::Service;
 use crate::words::{ActorId, ConnId, Time};
 
 impl Network {
-    /// How long packets take between any two nodes, if nothing is under way or in the way.
+    /// Returns the delay between any two nodes; `None` if a segment is in flight or the network has
+    /// a fault.
     pub fn calm_delay(&self) -> Option<Delay> {
         if self.yard.is_empty() { self.paths.calm_delay() } else { None }
     }
 
-    /// Who has accepted a bus link, and his name for it, if all that was said on it has arrived.
+    /// Returns the acceptor of a bus link and its connection ID, if the link is open and idle in
+    /// both directions.
     pub fn calm_link(&self, opener: ActorId, conn: ConnId, now: Time) -> Option<(ActorId, ConnId)> {
         let table = &self.tables[usize::from(opener.0)];
         let place = table.held(conn).filter(|place| place.side == Side::Opener)?;
@@ -28,8 +30,8 @@ impl Network {
         (is_bus && flows(near) && flows(far)).then_some((far.actor, far.conn))
     }
 
-    /// Whether something is due in vain: a timer for what has come in time. While nothing is under
-    /// way and nobody opens a connection, it stays so.
+    /// Returns whether `due` is a stale timer that will do nothing. It stays stale while nothing is
+    /// in flight and no connection is opened.
     pub fn is_void(&self, due: NetDue) -> bool {
         match due {
             NetDue::Flush(place) | NetDue::Retry(place) => {
@@ -47,7 +49,8 @@ impl Network {
         }
     }
 
-    /// Who does something next because of what is due.
+    /// Returns the actor that `due` may cause to act; `None` for handshake events and removed
+    /// connections.
     pub fn acts_on(&self, due: NetDue) -> Option<ActorId> {
         let place = match due {
             NetDue::Arrives(place) => place.across(),
@@ -60,7 +63,8 @@ impl Network {
         Some(self.ends(place)?.0.actor)
     }
 
-    /// Heartbeats have passed on a link: the last that its opener sent, the last that came back.
+    /// Updates a link after fast-forward, given the last heartbeat sent by its opener (`there`) and
+    /// by its acceptor (`back`).
     pub fn resume_link(
         &mut self,
         (opener, conn): (ActorId, ConnId),
@@ -75,7 +79,8 @@ impl Network {
         far.pipe.resume(back, there, latency(near.actor, far.actor));
     }
 
-    /// The last segment that passed on a connection has not arrived yet.
+    /// Puts a segment that is still in flight after fast-forward back on its connection and
+    /// schedules its arrival.
     pub fn put_on_way(
         &mut self,
         (from, conn): (ActorId, ConnId),

@@ -1,11 +1,11 @@
-//! A TCP connection: two ends, and a pipe each way.
+//! A TCP connection: two sockets and a pipe in each direction.
 //!
-//! Each end has its own idea of whether the connection exists. A process that closes its end, or
-//! dies, leaves a FIN behind its data; a machine that dies leaves nothing. The other end learns of
-//! it when the FIN arrives, or when it sends and is answered with a reset, or never. The connection
-//! is forgotten when both ends are gone.
+//! Each end has its own view of whether the connection exists. A process that closes its end, or
+//! dies, sends a FIN after its data; a crashed machine sends nothing. The peer finds out when the
+//! FIN arrives, when its own data is answered with a reset, or never. The connection is removed
+//! once both ends are gone.
 //!
-//! Connections lie in one table per opener, shared between worlds until one of them changes it.
+//! Connections are stored in one copy-on-write table per opener.
 
 use std::net::IpAddr;
 
@@ -13,22 +13,26 @@ use crate::node::Service;
 use crate::words::{ActorId, ByConn, ConnId, EventId};
 use crate::world::pipe::{Nagle, Pipe};
 
-/// The name of a connection in the world. A slot is used again, under another generation.
+/// The world-wide ID of a connection: a generational index into its opener's table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Key {
+    /// The actor that opened the connection.
     pub opener: ActorId,
     slot: u16,
     generation: u32,
 }
 
-/// One end of a connection: the one that opened it, or the one that accepted it.
+/// The side of a connection: the active or the passive opener.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Side {
+    /// The side that connected.
     Opener,
+    /// The side that accepted.
     Acceptor,
 }
 
 impl Side {
+    /// Returns the opposite side.
     pub const fn other(self) -> Side {
         match self {
             Side::Opener => Side::Acceptor,
@@ -44,56 +48,64 @@ impl Side {
     }
 }
 
-/// One end of one connection, and the pipe that begins there.
+/// The ID of one end of a connection, and of the pipe that starts there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Place {
+    /// The connection.
     pub key: Key,
+    /// The side of the connection.
     pub side: Side,
 }
 
 impl Place {
-    /// The end across.
+    /// Returns the opposite end of the same connection.
     pub const fn across(self) -> Place {
         Place { key: self.key, side: self.side.other() }
     }
 }
 
-/// What one end knows of the connection.
+/// The TCP state of one end of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EndState {
-    /// The SYN is out; this many were in vain.
+    /// The SYN was sent, and retransmitted `retries` times.
     Connecting {
         retries: u8,
     },
+    /// The connection is established.
     Open,
-    /// There is no such socket (any more, or yet).
+    /// The socket is closed or does not exist yet.
     Gone,
 }
 
+/// One end of a connection: a socket and its outgoing pipe.
 #[derive(Clone, Debug)]
 pub struct End {
+    /// The actor that owns the socket.
     pub actor: ActorId,
-    /// The owner's name of the connection.
+    /// The owner's ID for the connection.
     pub conn: ConnId,
+    /// The state of the socket.
     pub state: EndState,
+    /// The outgoing direction of the connection.
     pub pipe: Pipe,
 }
 
-/// A connection as nobody sees it: both ends at once.
+/// A TCP connection, with the state of both ends.
 #[derive(Clone, Debug)]
 pub struct Connection {
+    /// Whether the connection is to the client port or to the cluster bus.
     pub service: Service,
-    /// The event of its opening.
+    /// The event that opened the connection.
     pub opened: EventId,
-    /// By which host a program outside of the simulation reaches the acceptor, if that is another
-    /// than the acceptor's own address. It is rare, so it costs a pointer only.
+    /// The address by which an external client reaches the acceptor, if it differs from the
+    /// acceptor's own. Boxed because it is rare.
     pub host: Option<Box<IpAddr>>,
     ends: [End; 2],
 }
 
 impl Connection {
-    /// A connection that `opener` wants; nobody has accepted it. Redis sets TCP_NODELAY on every
-    /// socket but the opening side of a bus link (`connection.c`, `cluster.c: clusterCron`).
+    /// Creates a connection that is not yet accepted. Redis sets TCP_NODELAY on every socket except
+    /// the opening side of a bus link (`connection.c`, `cluster.c: clusterCron`).
     pub fn new(
         opener: (ActorId, ConnId),
         acceptor: ActorId,
@@ -117,15 +129,17 @@ impl Connection {
         }
     }
 
+    /// Returns the end on `side`.
     pub fn end(&self, side: Side) -> &End {
         &self.ends[side.index()]
     }
 
+    /// Returns the end on `side`, mutably.
     pub fn end_mut(&mut self, side: Side) -> &mut End {
         &mut self.ends[side.index()]
     }
 
-    /// This end, and the one across.
+    /// Returns the end on `side` and the opposite end.
     pub fn pair_mut(&mut self, side: Side) -> (&mut End, &mut End) {
         let [opener, acceptor] = &mut self.ends;
         match side {
@@ -134,17 +148,19 @@ impl Connection {
         }
     }
 
+    /// Returns whether both ends are gone.
     pub fn is_over(&self) -> bool {
         self.ends.iter().all(|end| end.state == EndState::Gone)
     }
 }
 
-/// The connections that one actor has opened, and the names of all those that it holds an end of.
+/// An actor's connection table: the connections it opened, and an index of all its sockets.
 #[derive(Clone, Debug, Default)]
 pub struct Table {
     slots: Vec<Slot>,
     free: Vec<u16>,
-    /// Every end that the actor holds, by its own name for it.
+    /// The actor's sockets, by connection ID.
+    /// Returns the actor's socket with the ID `conn`.
     held: ByConn<Place>,
 }
 
@@ -155,6 +171,7 @@ struct Slot {
 }
 
 impl Table {
+    /// Inserts a connection and returns its key. Panics if the table is full.
     pub fn add(&mut self, opener: ActorId, connection: Connection) -> Key {
         let slot = self.free.pop().unwrap_or_else(|| {
             self.slots.push(Slot { generation: 0, connection: None });
@@ -165,22 +182,25 @@ impl Table {
         Key { opener, slot, generation: place.generation }
     }
 
-    /// Whether there is no room for another connection.
+    /// Returns whether the table has no room for another connection.
     pub fn is_full(&self) -> bool {
         self.free.is_empty() && self.slots.len() > usize::from(u16::MAX)
     }
 
+    /// Returns the connection; `None` if it has been removed.
     pub fn get(&self, key: Key) -> Option<&Connection> {
         let slot = self.slots.get(usize::from(key.slot))?;
         slot.connection.as_ref().filter(|_| slot.generation == key.generation)
     }
 
+    /// Returns the connection mutably; `None` if it has been removed.
     pub fn get_mut(&mut self, key: Key) -> Option<&mut Connection> {
         let slot = self.slots.get_mut(usize::from(key.slot))?;
         slot.connection.as_mut().filter(|_| slot.generation == key.generation)
     }
 
-    /// Takes a connection out; what the queue still holds for it is void.
+    /// Removes a connection, which makes its remaining queue entries stale. Panics if it was
+    /// already removed.
     pub fn remove(&mut self, key: Key) -> Option<Connection> {
         let slot = &mut self.slots[usize::from(key.slot)];
         assert!(slot.generation == key.generation, "a connection is forgotten once");
@@ -189,7 +209,7 @@ impl Table {
         slot.connection.take()
     }
 
-    /// The actor holds this end from now on.
+    /// Registers a socket of the actor under the ID `conn`.
     pub fn hold(&mut self, conn: ConnId, place: Place) {
         self.held.insert(conn, place);
     }
@@ -198,16 +218,17 @@ impl Table {
         self.held.get(conn).copied()
     }
 
-    /// The actor has let go of this end.
+    /// Unregisters the actor's socket `conn`.
     pub fn release(&mut self, conn: ConnId) {
         self.held.remove(conn);
     }
 
+    /// The number of sockets that the actor holds.
     pub fn held_count(&self) -> usize {
         self.held.len()
     }
 
-    /// All ends that the actor holds, in the order of their names.
+    /// Returns all sockets of the actor, ordered by connection ID.
     pub fn all_held(&self) -> Vec<(ConnId, Place)> {
         self.held.iter().map(|(conn, &place)| (conn, place)).collect()
     }

@@ -1,13 +1,12 @@
-//! The network: TCP connections between hosts, never loose datagrams.
+//! The simulated network: TCP connections between hosts.
 //!
-//! The problem: a cluster's failures look the way they do because of TCP. A cut does not lose
-//! messages, it delays them; a one-way cut stops both ways; a dead process refuses, a dead machine
-//! is silent; the news of a promotion is 40 ms late because of two innocent defaults.
+//! TCP shapes the way a cluster fails. A cut delays messages rather than losing them; a one-way cut
+//! stalls both directions; a dead process refuses connections while a dead machine is silent; the
+//! announcement of a promotion is 40 ms late because of Nagle's algorithm and delayed ACKs.
 //!
-//! The idea: connections have ends ([`super::connection`]), each direction is a pipe that knows
-//! when its segments arrive ([`super::pipe`]), and hosts are joined by paths that may be cut or
-//! slow ([`super::paths`]). This file puts them together: send, close; the arrival of what was
-//! sent; and what happens to connections when paths, processes and machines change.
+//! A connection has two ends, each direction is a pipe that computes when its segments arrive, and
+//! hosts are joined by paths that may be cut or slow. This module combines them: sending, closing,
+//! delivery, and the effect of path, process and machine faults on connections.
 
 mod calm;
 pub mod connection;
@@ -27,28 +26,30 @@ use connection::{Connection, End, EndState, Key, Place, Side, Table};
 use paths::{Delay, Filter, HostState, Paths};
 use pipe::{Holder, Load, Passage, Pipe, Retried, Road, Segment, Way, Yard};
 
-/// What the network tells the world.
+/// An output of the network, to be handled by the world.
 #[derive(Clone, Debug)]
 pub enum Output {
-    /// An input for an actor; `peer` is at the other end, `cause` the event that sent it.
+    /// An input for the actor `to`; `peer` is the other end, and `cause` the event that sent it.
     Arrival { to: ActorId, peer: Option<ActorId>, input: Input, cause: Option<EventId> },
-    /// A segment was lost, or has to wait at its sender; `cause` is the event that sent it.
+    /// A segment was lost or held back at its sender; `cause` is the event that sent it.
     Trouble { kind: EventKind, cause: EventId },
 }
 
-/// All connections, hosts and paths.
+/// The simulated network: all hosts, paths and connections.
 #[derive(Clone, Debug)]
 pub struct Network {
+    /// The hosts and the paths between them.
     paths: Paths,
     tables: Vec<Arc<Table>>,
-    /// All that was sent and has not arrived.
+    /// Storage for all segments written but not yet delivered.
     yard: Yard,
-    /// How many connections each actor has accepted.
+    /// The number of connections each actor has accepted.
     accepted: Vec<u32>,
     out: VecDeque<Output>,
 }
 
 impl Network {
+    /// Creates a network without hosts; `delay` is the default delay of every path.
     pub fn new(seed: u64, delay: Delay) -> Network {
         Network {
             paths: Paths::new(seed, delay),
@@ -59,7 +60,7 @@ impl Network {
         }
     }
 
-    /// Adds a host; its index is one more than the last one's.
+    /// Adds a host and returns its actor ID; IDs are sequential.
     pub fn add_host(&mut self, name: Arc<str>, addr: Option<Addr>) -> ActorId {
         self.tables.push(Arc::default());
         self.accepted.push(0);
@@ -70,17 +71,18 @@ impl Network {
         &self.paths
     }
 
+    /// The hosts and the paths between them, mutably.
     pub fn paths_mut(&mut self) -> &mut Paths {
         &mut self.paths
     }
 
-    /// Takes out the oldest of what the world was not told yet.
+    /// Removes and returns the oldest pending output.
     pub fn next_output(&mut self) -> Option<Output> {
         self.out.pop_front()
     }
 
-    /// Writes a packet; it goes out when it can. Writing to a connection that is closed does
-    /// nothing. Returns who is at the other end.
+    /// Writes a packet to a connection and returns the peer. Does nothing and returns `None` if the
+    /// connection is closed.
     pub fn send(
         &mut self,
         from: (ActorId, ConnId),
@@ -101,32 +103,33 @@ impl Network {
         Some(to)
     }
 
-    /// An actor's end of a connection, and the one across.
+    /// Returns the actor's end of a connection and the opposite end.
     pub fn ends_of(&self, actor: ActorId, conn: ConnId) -> Option<(&End, &End)> {
         self.ends(self.tables[usize::from(actor.0)].held(conn)?)
     }
 
-    /// Who is at the other end of an actor's connection.
+    /// Returns the actor at the other end of a connection.
     pub fn peer(&self, actor: ActorId, conn: ConnId) -> Option<ActorId> {
         Some(self.ends_of(actor, conn)?.1.actor)
     }
 
-    /// What was written at an end and has not arrived.
+    /// Iterates over the segments written at `end` that have not arrived.
     pub fn under_way(&self, end: &End) -> impl Iterator<Item = &Segment> {
         end.pipe.segments(&self.yard)
     }
 
-    /// How many ends of connections an actor holds.
+    /// Returns the number of sockets that an actor holds.
     pub fn held(&self, actor: ActorId) -> usize {
         self.tables[usize::from(actor.0)].held_count()
     }
 
-    /// Whether an actor has as many connections as one may have.
+    /// Returns whether an actor has reached the limit of outgoing connections.
     pub fn is_full(&self, actor: ActorId) -> bool {
         self.tables[usize::from(actor.0)].is_full()
     }
 
-    /// Closes an end: the other side learns of it when all that was written has arrived.
+    /// Closes an actor's end of a connection. The FIN reaches the peer after all data written
+    /// before it.
     pub fn close(&mut self, actor: ActorId, conn: ConnId, closed: EventId, queue: &mut Queue) {
         let Some(place) = self.tables[usize::from(actor.0)].held(conn) else { return };
         self.table(actor).release(conn);
@@ -140,7 +143,7 @@ impl Network {
         self.flow(place, queue, Pipe::finish);
     }
 
-    /// There is no connection any more, and nothing left of what was on it.
+    /// Removes a connection and discards its segments.
     fn forget(&mut self, key: Key) {
         if let Some(mut connection) = self.table(key.opener).remove(key) {
             for side in [Side::Opener, Side::Acceptor] {
@@ -149,7 +152,7 @@ impl Network {
         }
     }
 
-    /// The process of this host ends: the kernel closes all its connections.
+    /// Kills the host's process: the kernel closes all its connections.
     pub fn kill(&mut self, actor: ActorId, killed: EventId, queue: &mut Queue) {
         self.paths.set_state(actor, HostState::NoProcess);
         let held = self.tables[usize::from(actor.0)].all_held();
@@ -158,7 +161,7 @@ impl Network {
         }
     }
 
-    /// The machine ends: nobody is told.
+    /// Crashes the host's machine: its sockets vanish without notice to the peers.
     pub fn crash(&mut self, actor: ActorId, queue: &mut Queue) {
         self.paths.set_state(actor, HostState::Down);
         let held = self.tables[usize::from(actor.0)].all_held();
@@ -175,7 +178,7 @@ impl Network {
         }
     }
 
-    /// The machine runs, and a process on it listens.
+    /// Brings the host up, with a listening process.
     pub fn boot(&mut self, actor: ActorId, queue: &mut Queue) {
         let was_down = self.paths.is_down(actor);
         self.paths.set_state(actor, HostState::Up);
@@ -186,7 +189,7 @@ impl Network {
         }
     }
 
-    /// What goes from one host to another is swallowed from now on, acknowledgements included.
+    /// Cuts one direction of a path: all its packets are dropped, including ACKs.
     pub fn cut(&mut self, from: ActorId, to: ActorId, queue: &mut Queue) {
         self.paths.cut(from, to);
         let latency = self.paths.delay(from, to).latency;
@@ -197,14 +200,14 @@ impl Network {
         }
     }
 
-    /// What goes from one host to another arrives again, at its next retransmission.
+    /// Heals one direction of a path; stalled data flows again at its next retransmission.
     pub fn heal(&mut self, from: ActorId, to: ActorId, queue: &mut Queue) {
         self.paths.heal(from, to);
         self.after_heal(from, to, queue);
         self.after_heal(to, from, queue);
     }
 
-    /// What was due to happen here, happens.
+    /// Handles a network entry of the event queue.
     pub fn handle(&mut self, due: NetDue, queue: &mut Queue) {
         match due {
             NetDue::SynArrives(key) => self.on_syn(key, queue),
@@ -265,7 +268,7 @@ impl Network {
         }
     }
 
-    /// This end learns that the connection does not exist.
+    /// Resets this end of a connection and notifies its owner.
     fn on_reset(&mut self, place: Place) {
         let Some((end, far)) = self.ends(place) else { return };
         let (actor, conn, state, peer) = (end.actor, end.conn, end.state, far.actor);
@@ -275,7 +278,7 @@ impl Network {
         }
     }
 
-    /// A segment has come to where there is no such connection.
+    /// Answers a segment for a closed socket with an RST, if the reverse path is open.
     fn answer_with_reset(&mut self, place: Place, queue: &mut Queue) {
         let Some((near, far)) = self.ends(place) else { return };
         let (from, to) = (near.actor, far.actor);
@@ -285,7 +288,7 @@ impl Network {
         }
     }
 
-    /// Nobody holds this end any more.
+    /// Marks this end as gone, and removes the connection if the other end is gone too.
     fn let_go(&mut self, place: Place) {
         let Some(connection) = self.connection(place.key) else { return };
         let end = connection.end_mut(place.side);
@@ -298,7 +301,7 @@ impl Network {
         }
     }
 
-    /// Sends in this way what waits at this end.
+    /// Sends the segments waiting at this end, using the pipe method `way`.
     fn flow(&mut self, place: Place, queue: &mut Queue, way: fn(&mut Pipe, &mut Road) -> Passage) {
         let Some(connection) = find(&mut self.tables, place.key) else { return };
         let (near, far) = connection.pair_mut(place.side);
@@ -308,7 +311,7 @@ impl Network {
         self.passed(place, passage);
     }
 
-    /// What does not get through is worth a note.
+    /// Reports a segment that was lost or held back.
     fn passed(&mut self, place: Place, passage: Passage) {
         let held = match passage {
             Passage::Idle | Passage::Sent { .. } => return,
@@ -334,7 +337,8 @@ impl Network {
         self.out.push_back(Output::Trouble { kind, cause });
     }
 
-    /// Pipes from `to` back to `from` may hear of what arrived long ago.
+    /// Restarts retransmission on the pipes from `from` to `to` whose ACK was lost, once both
+    /// directions are open.
     fn after_heal(&mut self, from: ActorId, to: ActorId, queue: &mut Queue) {
         if self.paths.way(from, to) == Way::Shut || self.paths.way(to, from) == Way::Shut {
             return;
@@ -346,7 +350,7 @@ impl Network {
         }
     }
 
-    /// This end, if it is open and the other one is at `peer`.
+    /// Returns this end if it is open and connected to `peer`.
     fn end_towards(&mut self, place: Place, peer: ActorId) -> Option<&mut End> {
         let connection = self.connection(place.key)?;
         let is_there = connection.end(place.side.other()).actor == peer;
@@ -360,7 +364,7 @@ impl Network {
         delay.latency + Span::from_micros(jitter)
     }
 
-    /// The end at this place, and the one across.
+    /// Returns the end `place` and the opposite end.
     fn ends(&self, place: Place) -> Option<(&End, &End)> {
         let connection = self.tables[usize::from(place.key.opener.0)].get(place.key)?;
         Some((connection.end(place.side), connection.end(place.side.other())))
@@ -383,7 +387,7 @@ fn find(tables: &mut [Arc<Table>], key: Key) -> Option<&mut Connection> {
     Arc::make_mut(&mut tables[usize::from(key.opener.0)]).get_mut(key)
 }
 
-/// The road from one host to another, as it is now.
+/// Returns the send context for the path from one host to another.
 fn road<'a>(
     paths: &'a mut Paths,
     place: Place,
@@ -397,14 +401,14 @@ fn road<'a>(
     Road { place, forward, back, latency, jitter, back_latency, dice, queue }
 }
 
-/// Data that gets through carries an acknowledgement of what came the other way.
+/// Piggybacks an ACK for the opposite direction on data that gets through.
 fn acknowledge(passage: Passage, far: &mut End, road: &mut Road<'_>) {
     if let Passage::Sent { arrival } = passage {
         far.pipe.acknowledge(arrival, road.place.across(), road.queue);
     }
 }
 
-/// What a filter of single messages may look for in a packet.
+/// Returns the message filter that matches a packet; `None` for client traffic.
 fn filter(packet: &Packet) -> Option<Filter> {
     match packet {
         Packet::Bus(message) => Some(Filter::Bus(message.kind())),

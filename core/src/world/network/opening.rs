@@ -1,13 +1,11 @@
-//! How a connection comes about.
+//! The TCP handshake.
 //!
-//! The rules, as Linux has them: connecting takes a SYN there and its answer back. The kernel
-//! accepts on behalf of the process, also of one that stands still. If the machine runs but nobody
-//! listens, the answer is a refusal. A SYN that gets no answer, because it or the answer is
-//! swallowed, is sent again after 1, 3, 7, 15, 31 and 63 seconds, and given up after 127
-//! (tcp_syn_retries = 6). What the opener writes meanwhile waits.
+//! As on Linux, connecting takes a SYN and its reply. The kernel accepts on behalf of the process,
+//! even a paused one. If the machine is up but nothing listens, the connection is refused. An
+//! unanswered SYN is retransmitted after 1, 3, 7, 15, 31 and 63 seconds, and the attempt fails
+//! after 127 (tcp_syn_retries = 6). Data written meanwhile is buffered.
 //!
-//! Simplified: the acceptor hears of the connection with the SYN, not with the acknowledgement of
-//! its answer.
+//! Simplification: the acceptor sees the connection when the SYN arrives, not on the final ACK.
 
 use std::net::{IpAddr, Ipv4Addr};
 
@@ -23,7 +21,8 @@ const SYN_RETRY: Span = Span::from_secs(1);
 const SYN_RETRIES_MAX: u8 = 6;
 
 impl Network {
-    /// Opens a connection; `opened` is the event of doing so.
+    /// Starts to open a connection; `opened` is the event of doing so. Returns the actor at the
+    /// target address, if any.
     pub fn connect(
         &mut self,
         opener: (ActorId, ConnId),
@@ -55,8 +54,8 @@ impl Network {
         None
     }
 
-    /// Notes by which host a program outside of the simulation reaches the acceptor. The connection
-    /// was opened at this very moment.
+    /// Records the address by which an external client reaches the acceptor. Must be called right
+    /// after `connect`.
     pub fn note_host(&mut self, opener: (ActorId, ConnId), host: IpAddr) {
         let place = self.table(opener.0).held(opener.1);
         if let Some(connection) = place.and_then(|place| self.connection(place.key)) {
@@ -76,7 +75,7 @@ impl Network {
         }
     }
 
-    /// No answer will come to the SYN sent now: the next is due after a pause that doubles.
+    /// Schedules the retransmission of a SYN that will go unanswered, with exponential back-off.
     fn wait_for_answer(&mut self, key: Key, queue: &mut Queue) {
         if let Some(connection) = self.connection(key)
             && let EndState::Connecting { retries } = connection.end(Side::Opener).state

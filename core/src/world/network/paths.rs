@@ -1,8 +1,8 @@
-//! The paths between hosts: how long a packet takes, and whether it gets through.
+//! Hosts and the network paths between them: delays, cuts and message filters.
 //!
-//! Each direction of a pair of hosts has its own dice, named after both, so that trouble on one
-//! path does not reshuffle another. In good weather there are no exceptions to look up: a path has
-//! a row of its own only while something is wrong with it.
+//! Each directed pair of hosts has its own RNG, seeded from both names, so that a fault on one path
+//! does not perturb the others. Faults are stored sparsely: a path has an entry only while it has a
+//! fault.
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
@@ -12,52 +12,59 @@ use crate::node::{Kind, Service};
 use crate::words::{ActorId, Addr, Dice, Span};
 use crate::world::pipe::Way;
 
-/// A machine, and whether a process runs on it.
+/// A simulated machine.
 #[derive(Clone, Debug)]
 pub struct Host {
-    /// A node's port, a client's name.
+    /// The port of a node, or the name of a client.
     pub name: Arc<str>,
-    /// Where it listens; clients do not.
+    /// The listening address; `None` for a client.
     pub addr: Option<Addr>,
+    /// The state of the machine and its process.
     pub state: HostState,
 }
 
+/// The state of a machine and its process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HostState {
+    /// The machine is up and has a process.
     Up,
-    /// The machine answers for itself: connections are refused, segments of old ones reset.
+    /// The machine is up without a process: new connections are refused and old ones reset.
     NoProcess,
-    /// Silence.
+    /// The machine is down and does not respond.
     Down,
 }
 
-/// How long packets take: at least `latency`, and up to `jitter` more.
+/// The one-way delay of a path: `latency` plus up to `jitter`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Delay {
+    /// The minimum delay.
     pub latency: Span,
+    /// The maximum additional delay, sampled uniformly.
     pub jitter: Span,
 }
 
 impl Delay {
+    /// No delay.
     pub const NONE: Delay = Delay { latency: Span::ZERO, jitter: Span::ZERO };
 }
 
-/// What a connection attempt finds at an address.
+/// The result of looking up the target of a connection attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Found {
+    /// The actor whose listening address it is.
     Listener(ActorId),
-    /// The machine is there, but nobody listens.
+    /// The machine exists, but the port is closed.
     Nobody,
-    /// No such machine.
+    /// No machine has this IP address.
     Nothing,
 }
 
-/// What is wrong with one direction of one pair.
+/// The faults of one directed path.
 #[derive(Clone, Debug, Default)]
 struct Trouble {
     is_cut: bool,
     delay: Option<Delay>,
-    /// One bit for each kind of bus message that is dropped.
+    /// A bitmask of the bus message types that are dropped.
     dropped: u32,
     drops_replication: bool,
 }
@@ -68,44 +75,50 @@ impl Trouble {
     }
 }
 
-/// What is wrong with one direction of one pair, as others may see it.
+/// The public description of the faults on one directed path.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PathFault {
+    /// The sending host.
     pub from: ActorId,
+    /// The receiving host.
     pub to: ActorId,
+    /// Whether the path is cut.
     pub is_cut: bool,
-    /// How long packets take, if that was set for this path.
+    /// The delay, if it overrides the default.
     pub delay: Option<Delay>,
-    /// The kinds of bus message that are lost, by their names; and `replication`.
+    /// The names of the dropped bus message types, and `replication` if that is dropped.
     pub drops: Vec<&'static str>,
 }
 
-/// What a filter of single messages looks for.
+/// A class of messages that a path can drop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Filter {
+    /// Cluster bus messages of one type.
     Bus(Kind),
-    /// The stream from a master to its replica.
+    /// Replication traffic.
     Replication,
 }
 
-/// All hosts and the paths between them.
+/// All hosts and the network paths between them.
 #[derive(Clone, Debug)]
 pub struct Paths {
     seed: u64,
+    /// Returns the current delay of a directed path.
     delay: Delay,
     hosts: Vec<Host>,
-    /// Who listens where.
+    /// The actor and service at each listening address.
     listeners: Arc<BTreeMap<(Ipv4Addr, u16), (ActorId, Service)>>,
     trouble: BTreeMap<(ActorId, ActorId), Trouble>,
-    /// Whom nothing takes time to reach, unless it was made slow.
+    /// The host whose paths have zero delay unless explicitly slowed.
     near: Option<ActorId>,
-    /// Machines that are down.
+    /// The number of machines that are down.
     down: u32,
-    /// For each sender, the dice towards each receiver.
+    /// The RNG of each path, indexed by sender and receiver; created lazily.
     dice: Vec<Arc<Vec<Option<Dice>>>>,
 }
 
 impl Paths {
+    /// Creates an empty set of hosts; `delay` is the default delay of every path.
     pub fn new(seed: u64, delay: Delay) -> Paths {
         Paths {
             seed,
@@ -119,6 +132,7 @@ impl Paths {
         }
     }
 
+    /// Adds a host that is up, listening on `addr` if given, and returns its actor ID.
     pub fn add(&mut self, name: Arc<str>, addr: Option<Addr>) -> ActorId {
         let index = u16::try_from(self.hosts.len()).expect("fewer than 65,535 actors");
         let actor = ActorId(index);
@@ -132,10 +146,12 @@ impl Paths {
         actor
     }
 
+    /// Returns an actor's host.
     pub fn host(&self, actor: ActorId) -> &Host {
         &self.hosts[usize::from(actor.0)]
     }
 
+    /// Sets the state of an actor's host.
     pub fn set_state(&mut self, actor: ActorId, state: HostState) {
         let host = &mut self.hosts[usize::from(actor.0)];
         let was_down = u32::from(host.state == HostState::Down);
@@ -143,12 +159,13 @@ impl Paths {
         self.down = self.down - was_down + u32::from(state == HostState::Down);
     }
 
-    /// From now on nothing takes time between this host and any other, unless it was made slow.
+    /// Gives all paths to and from this host zero delay, unless they are explicitly slowed.
     pub fn bring_near(&mut self, actor: ActorId) {
         self.near = Some(actor);
     }
 
-    /// Who would answer at this address. Who listens there for something else answers to nobody.
+    /// Looks up the listener at an address. A listener for the other service counts as a closed
+    /// port.
     pub fn find(&self, ip: Ipv4Addr, port: u16, service: Service) -> Found {
         match self.listeners.get(&(ip, port)) {
             Some(&(actor, serves)) if serves == service => Found::Listener(actor),
@@ -158,13 +175,14 @@ impl Paths {
         }
     }
 
-    /// Whether packets get through.
+    /// Returns whether a path delivers packets: it is not cut and both machines are up.
     pub fn way(&self, from: ActorId, to: ActorId) -> Way {
         let is_shut = self.down > 0 && (self.is_down(from) || self.is_down(to))
             || self.trouble(from, to).is_some_and(|trouble| trouble.is_cut);
         if is_shut { Way::Shut } else { Way::Open }
     }
 
+    /// Returns whether an actor's machine is down.
     pub fn is_down(&self, actor: ActorId) -> bool {
         self.host(actor).state == HostState::Down
     }
@@ -177,11 +195,12 @@ impl Paths {
         self.trouble(from, to).and_then(|trouble| trouble.delay).unwrap_or(usual)
     }
 
-    /// How long packets take between any two nodes, if no path and no machine is in trouble.
+    /// Returns the default delay; `None` if any path has a fault or any machine is down.
     pub fn calm_delay(&self) -> Option<Delay> {
         (self.trouble.is_empty() && self.down == 0).then_some(self.delay)
     }
 
+    /// Returns whether a directed path drops messages of this class.
     pub fn drops(&self, from: ActorId, to: ActorId, what: Filter) -> bool {
         self.trouble(from, to).is_some_and(|trouble| match what {
             Filter::Bus(kind) => trouble.dropped & 1 << kind as u32 != 0,
@@ -189,7 +208,7 @@ impl Paths {
         })
     }
 
-    /// The dice of the path, made when they are first needed.
+    /// Returns the RNG of a directed path, creating it on first use.
     pub fn dice(&mut self, from: ActorId, to: ActorId) -> &mut Dice {
         let row = Arc::make_mut(&mut self.dice[usize::from(from.0)]);
         let index = usize::from(to.0);
@@ -202,21 +221,24 @@ impl Paths {
         })
     }
 
-    /// From here on, messages take other times.
+    /// Reseeds the RNGs of all paths used so far with `fate`.
     pub fn turn_dice(&mut self, fate: u64) {
         for row in &mut self.dice {
             Arc::make_mut(row).iter_mut().flatten().for_each(|dice| dice.turn(fate));
         }
     }
 
+    /// Marks a directed path as cut.
     pub fn cut(&mut self, from: ActorId, to: ActorId) {
         self.trouble.entry((from, to)).or_default().is_cut = true;
     }
 
+    /// Overrides the delay of a directed path.
     pub fn slow(&mut self, from: ActorId, to: ActorId, delay: Delay) {
         self.trouble.entry((from, to)).or_default().delay = Some(delay);
     }
 
+    /// Makes a directed path drop messages of this class.
     pub fn drop(&mut self, from: ActorId, to: ActorId, what: Filter) {
         let trouble = self.trouble.entry((from, to)).or_default();
         match what {
@@ -225,7 +247,7 @@ impl Paths {
         }
     }
 
-    /// Mends the way from one host to another; message filters stay.
+    /// Clears the cut and the delay override of a directed path; message filters stay.
     pub fn heal(&mut self, from: ActorId, to: ActorId) {
         if let Some(trouble) = self.trouble.get_mut(&(from, to)) {
             trouble.is_cut = false;
@@ -234,7 +256,7 @@ impl Paths {
         self.forget_what_is_fine();
     }
 
-    /// Drops no message any more.
+    /// Clears all message filters.
     pub fn undrop(&mut self) {
         for trouble in self.trouble.values_mut() {
             trouble.dropped = 0;
@@ -243,13 +265,13 @@ impl Paths {
         self.forget_what_is_fine();
     }
 
-    /// The directions that are cut or slow.
+    /// Returns the directed paths that are cut or slowed.
     pub fn troubled(&self) -> Vec<(ActorId, ActorId)> {
         let bad = |trouble: &Trouble| trouble.is_cut || trouble.delay.is_some();
         self.trouble.iter().filter(|(_, trouble)| bad(trouble)).map(|(&pair, _)| pair).collect()
     }
 
-    /// All that is wrong, in the order of pairs.
+    /// Iterates over all faulty paths, ordered by sender and receiver.
     pub fn faults(&self) -> impl Iterator<Item = PathFault> + '_ {
         self.trouble.iter().map(|(&(from, to), trouble)| {
             let is_dropped = |kind: &Kind| trouble.dropped & 1 << *kind as u32 != 0;
@@ -260,7 +282,7 @@ impl Paths {
         })
     }
 
-    /// Whether somebody has cut this direction.
+    /// Returns whether a directed path is cut.
     pub fn is_cut(&self, from: ActorId, to: ActorId) -> bool {
         self.trouble(from, to).is_some_and(|trouble| trouble.is_cut)
     }

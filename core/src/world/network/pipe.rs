@@ -1,27 +1,25 @@
-//! One direction of a TCP connection: when its segments arrive.
+//! One direction of a TCP connection: computes when its segments arrive.
 //!
-//! The rules, as Linux has them, and as a Redis Cluster feels them:
-//! 1. Segments arrive in the order in which they were sent: jitter delays, it never reorders.
-//! 2. What a cut swallows is sent again after 200 ms, then after twice as long each time, up to two
-//!    minutes; all that was written meanwhile waits behind it. Loss is delay. After 15 vain tries
-//!    (8 if nobody holds the socket any more) the sender gives up.
-//! 3. Data that arrives but whose acknowledgement is lost counts as lost for its sender: it goes on
-//!    sending for those 200 ms, then stalls too, until a retransmission is acknowledged. So a cut
-//!    of one way soon stops both.
-//! 4. Nagle: unless the socket has TCP_NODELAY, a small segment waits while an earlier one is not
-//!    acknowledged. An acknowledgement travels with the next data that goes the other way, or alone
-//!    after 40 ms.
-//! 5. What a process has for a connection in one turn of its loop leaves in one write, and arrives
-//!    together (Redis 7.0, `cluster.c: clusterSendMessage, clusterWriteHandler`): Nagle holds back
-//!    what is said later, not what is said in the same breath.
+//! The rules follow Linux, as far as they affect a Redis Cluster:
+//! 1. Segments arrive in send order: jitter delays but never reorders.
+//! 2. A segment lost to a cut is retransmitted after 200 ms, with the interval doubling up to two
+//!    minutes; later writes queue behind it. Loss therefore appears as delay. The sender gives up
+//!    after 15 failed retransmissions (8 for an orphaned socket).
+//! 3. Data whose ACK is lost counts as lost for its sender, which keeps sending for those 200 ms
+//!    and then stalls until a retransmission is acknowledged. So a one-way cut soon stalls both
+//!    directions.
+//! 4. Nagle: without TCP_NODELAY, a small segment waits while an earlier one is unacknowledged. An
+//!    ACK is piggybacked on the next data in the opposite direction, or sent alone after 40 ms.
+//! 5. All output for a connection from one event loop iteration leaves in one write and arrives
+//!    together (Redis 7.0, `cluster.c: clusterSendMessage, clusterWriteHandler`), so Nagle delays
+//!    only the output of later iterations.
 //!
-//! The idea: nothing is simulated that nobody can see. An acknowledgement is a remembered instant,
-//! not a packet; a timer exists only while something waits for it. A segment in good weather costs
-//! one entry of the queue.
+//! Only observable behaviour is simulated. An ACK is a stored time rather than a packet, and a
+//! timer exists only while data waits for it. On a fault-free path a segment costs one queue entry.
 //!
-//! Simplified: no windows and no congestion control; segments held back leave together; what waits
-//! behind a retransmission leaves with it; a sender that has nothing to write does not count its
-//! vain retransmissions.
+//! Simplifications: no windows or congestion control; held segments leave together; data queued
+//! behind a retransmission leaves with it; a sender with nothing to write does not count its failed
+//! retransmissions.
 
 use crate::node::Packet;
 use crate::words::{Dice, EventId, Span, Time};
@@ -29,95 +27,115 @@ use crate::world::connection::Place;
 use crate::world::queue::{Due, NetDue, Queue};
 use crate::world::yard::{self, Line};
 
-/// The first retransmission comes this long after the segment (Linux: TCP_RTO_MIN).
+/// The initial retransmission timeout (Linux: TCP_RTO_MIN).
 const RETRY_FIRST: Span = Span::from_millis(200);
-/// The longest pause between two retransmissions (Linux: TCP_RTO_MAX).
+/// The maximum retransmission timeout (Linux: TCP_RTO_MAX).
 const RETRY_LONGEST: Span = Span::from_secs(120);
-/// Vain retransmissions after which an open connection is given up (tcp_retries2).
+/// The number of failed retransmissions after which an open connection is dropped (tcp_retries2).
 const RETRIES_MAX: u8 = 15;
-/// The same when the process has closed its end (tcp_orphan_retries).
+/// The retransmission limit for a socket that its process has closed (tcp_orphan_retries).
 const ORPHAN_RETRIES_MAX: u8 = 8;
-/// How long a receiver with nothing to say keeps an acknowledgement back (TCP_DELACK_MIN).
+/// The delay of an ACK that cannot be piggybacked (TCP_DELACK_MIN).
 const DELAYED_ACK: Span = Span::from_millis(40);
 
-/// What one write put on the connection, and the event of its sending.
+/// The data of one write to a connection.
 #[derive(Clone, Debug)]
 pub struct Segment {
+    /// The payload.
     pub load: Load,
+    /// The event of the write.
     pub sent: EventId,
 }
 
-/// Where the segments of all pipes lie.
+/// The shared storage for the segments of all pipes.
 pub type Yard = yard::Yard<Segment>;
 
+/// The payload of a segment.
 #[derive(Clone, Debug)]
 pub enum Load {
+    /// Application data.
     Packet(Packet),
-    /// The end of the stream.
+    /// A FIN: the end of the stream.
     Fin,
 }
 
-/// Whether a small segment waits for the acknowledgement of the one before.
+/// Whether a socket uses Nagle's algorithm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Nagle {
+    /// A small segment waits until the previous one is acknowledged.
     On,
+    /// TCP_NODELAY: segments are sent immediately.
     Off,
 }
 
-/// Whether packets get through from one host to another.
+/// Whether a directed path delivers packets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Way {
+    /// Packets are delivered.
     Open,
+    /// Packets are lost: the path is cut or a machine is down.
     Shut,
 }
 
-/// What a pipe has to know of the world while it sends.
+/// The path conditions, RNG and event queue that a pipe needs in order to send.
 pub struct Road<'a> {
+    /// The sending end.
     pub place: Place,
+    /// The state of the path to the receiver.
     pub forward: Way,
+    /// The state of the reverse path, which carries the ACKs.
     pub back: Way,
+    /// The minimum delay to the receiver.
     pub latency: Span,
+    /// The maximum additional delay to the receiver.
     pub jitter: Span,
+    /// The minimum delay of the reverse path.
     pub back_latency: Span,
+    /// The RNG of the forward path.
     pub dice: &'a mut Dice,
+    /// The event queue, for scheduling arrivals and timers.
     pub queue: &'a mut Queue,
 }
 
-/// What became of the segments that wanted to leave.
+/// The outcome of an attempt to send a pipe's waiting segments.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Passage {
     /// There was nothing to send.
     Idle,
-    /// They are on their way and arrive then.
+    /// The segments are in flight and arrive at `arrival`.
     Sent { arrival: Time },
-    /// They wait for an acknowledgement (Nagle).
+    /// The segments wait for an ACK (Nagle).
     Held,
-    /// They left and were swallowed.
+    /// The segments were sent and lost.
     Lost,
-    /// They wait behind one that was lost, or whose acknowledgement was.
+    /// The segments are queued behind one that was lost, or whose ACK was lost.
     Behind,
 }
 
-/// What a retransmission led to.
+/// The outcome of a retransmission timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Retried {
-    /// The timer was an old one.
+    /// The timer was stale.
     Void,
-    /// It got through and was acknowledged: the stream flows.
+    /// The retransmission was acknowledged, and the stream flows again.
     Resumed(Passage),
+    /// The retransmission failed, and another is scheduled.
     Again,
+    /// The retry limit was exceeded; the connection is dropped.
     GaveUp,
 }
 
-/// Whether anybody still holds the sending socket.
+/// The owner of the sending socket, which determines the retry limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Holder {
+    /// A process has the socket open.
     Process,
+    /// The socket is orphaned: its process has closed it.
     Nobody,
 }
 
-/// When all that was sent is (or will be) known to have arrived. One that was swallowed comes at
-/// the end of time: only a retransmission can bring another.
+/// The time at which all sent data is acknowledged. A lost ACK is `Time::MAX`; only a
+/// retransmission produces another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Ack(Time);
 
@@ -131,9 +149,9 @@ impl Ack {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Head {
-    /// The oldest waiting segment was swallowed.
+    /// The oldest waiting segment was lost.
     Swallowed,
-    /// Everything sent has arrived, but the sender does not know.
+    /// All sent data has arrived, but its ACK was lost.
     Delivered,
 }
 
@@ -144,31 +162,35 @@ struct Stall {
     head: Head,
 }
 
-/// One direction of a connection.
+/// One direction of a TCP connection.
 #[derive(Clone, Debug)]
 pub struct Pipe {
-    /// What was written and has not arrived; the first `flying` are on their way.
+    /// The segments written but not yet delivered; the first `flying` are in flight.
     segments: Line,
     flying: u32,
-    /// Entries in the queue for segments that a crash has swallowed under way.
+    /// The number of scheduled arrivals to ignore, because the receiver crashed while they were in
+    /// flight.
     void: u32,
-    /// When the last segment sent arrives.
+    /// The arrival time of the last segment sent.
     arrival: Time,
-    /// When the oldest segment that is not acknowledged was sent.
+    /// The send time of the oldest unacknowledged segment.
     oldest: Time,
     ack: Ack,
     stall: Option<Box<Stall>>,
     nagle: Nagle,
 }
 
-/// When a segment left, and when it arrives.
+/// The send and arrival times of a segment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Passed {
+    /// The time at which the segment was sent.
     pub sent: Time,
+    /// The time at which the segment arrives.
     pub arrival: Time,
 }
 
 impl Pipe {
+    /// Creates an idle pipe.
     pub fn new(nagle: Nagle) -> Pipe {
         Pipe {
             segments: Line::default(),
@@ -182,31 +204,32 @@ impl Pipe {
         }
     }
 
-    /// Nothing arrives before `time`.
+    /// Prevents segments from arriving before `time`.
     pub fn not_before(&mut self, time: Time) {
         self.arrival = self.arrival.max(time);
     }
 
+    /// Appends a segment to the send buffer, without sending it.
     pub fn push(&mut self, segment: Segment, yard: &mut Yard) {
         yard.push(&mut self.segments, segment);
     }
 
-    /// The segment written last, while it is not on its way.
+    /// Returns the last segment written, unless it is already in flight.
     pub fn last_waiting<'a>(&self, yard: &'a Yard) -> Option<&'a Segment> {
         if self.waiting() > 0 { yard.last(&self.segments) } else { None }
     }
 
-    /// What was written and has not arrived, oldest first.
+    /// Iterates over the segments written but not yet delivered, oldest first.
     pub fn segments<'a>(&self, yard: &'a Yard) -> impl Iterator<Item = &'a Segment> + use<'a> {
         yard.iter(&self.segments)
     }
 
-    /// Throws away what was written and has not arrived: there is no connection any more.
+    /// Discards all undelivered segments, when the connection is removed.
     pub fn clear(&mut self, yard: &mut Yard) {
         yard.truncate(&mut self.segments, 0);
     }
 
-    /// Sends what may be sent now.
+    /// Sends the waiting segments, unless Nagle or a pending retransmission holds them back.
     pub fn pump(&mut self, road: &mut Road<'_>) -> Passage {
         if self.waiting() == 0 {
             return Passage::Idle;
@@ -233,12 +256,12 @@ impl Pipe {
         self.transmit(road)
     }
 
-    /// Sends all that waits, Nagle or not: the end of the stream pushes it out.
+    /// Sends all waiting segments regardless of Nagle, as a FIN does.
     pub fn finish(&mut self, road: &mut Road<'_>) -> Passage {
         if self.stall.is_some() { Passage::Behind } else { self.transmit(road) }
     }
 
-    /// The retransmission timer fires.
+    /// Handles the retransmission timer.
     pub fn retry(&mut self, holder: Holder, road: &mut Road<'_>) -> Retried {
         let now = road.queue.now();
         let Some(mut stall) = self.stall.as_deref().copied().filter(|stall| stall.due == now)
@@ -271,7 +294,7 @@ impl Pipe {
         Retried::Again
     }
 
-    /// A segment arrives: the oldest under way; `None` if a crash has swallowed it.
+    /// Removes the oldest in-flight segment on its arrival; `None` if it was lost in a crash.
     pub fn land(&mut self, yard: &mut Yard) -> Option<Segment> {
         if self.void > 0 {
             self.void -= 1;
@@ -281,8 +304,7 @@ impl Pipe {
         yard.pop(&mut self.segments)
     }
 
-    /// The receiver has sent data that reaches this sender at `at`, and with it the acknowledgement
-    /// of all that had arrived.
+    /// Applies an ACK for all delivered data, piggybacked on reverse traffic that arrives at `at`.
     pub fn acknowledge(&mut self, at: Time, place: Place, queue: &mut Queue) {
         if self.stall.is_some() || self.arrival > queue.now() {
             return;
@@ -295,7 +317,7 @@ impl Pipe {
         }
     }
 
-    /// The way back has just been cut: an acknowledgement that has not left is lost.
+    /// Handles a cut of the reverse path: an ACK not yet sent is lost.
     pub fn on_way_back_cut(&mut self, back_latency: Span, now: Time) {
         if !self.ack.is_lost() && self.ack > Ack(now + back_latency) {
             self.ack = Ack::LOST;
@@ -304,14 +326,14 @@ impl Pipe {
         }
     }
 
-    /// Both ways are open again: an acknowledgement comes with the next retransmission.
+    /// Handles both directions being open again: schedules a retransmission if the ACK was lost.
     pub fn on_healed(&mut self, place: Place, queue: &mut Queue) {
         if self.ack.is_lost() && self.stall.is_none() {
             self.stall(Head::Delivered, place, queue);
         }
     }
 
-    /// The receiving machine is gone, and with it what was on its way there.
+    /// Handles a crash of the receiving machine: the segments in flight are lost.
     pub fn on_receiver_crashed(&mut self, place: Place, queue: &mut Queue) {
         let swallowed = self.flying > 0;
         self.void += self.flying;
@@ -322,19 +344,20 @@ impl Pipe {
         self.on_way_back_cut(Span::ZERO, queue.now());
     }
 
-    /// The sending machine is gone: what is under way arrives, the rest is forgotten.
+    /// Handles a crash of the sending machine: segments in flight still arrive, and the rest are
+    /// discarded.
     pub fn on_sender_crashed(&mut self, yard: &mut Yard) {
         yard.truncate(&mut self.segments, self.flying);
         self.stall = None;
         self.ack = Ack(Time::ZERO);
     }
 
-    /// Whether nothing is under way or waits.
+    /// Returns whether the pipe has no segments and no pending retransmission.
     pub fn is_idle(&self) -> bool {
         self.segments.count() == 0 && self.stall.is_none()
     }
 
-    /// Whether all that was sent has arrived, and the next segment need not wait.
+    /// Returns whether the pipe is idle and would send the next segment immediately.
     pub fn is_free(&self, now: Time) -> bool {
         let may_send = match self.nagle {
             Nagle::On => self.ack <= Ack(now),
@@ -343,8 +366,8 @@ impl Pipe {
         self.is_idle() && self.arrival <= now && may_send
     }
 
-    /// Segments have passed here in good weather, and on the pipe that leads back: these were the
-    /// last. What goes back carries an acknowledgement of what had arrived.
+    /// Rebuilds the pipe's state after fast-forward from the last segment sent on it (`last`) and
+    /// on the reverse pipe (`back`), which carries an ACK.
     pub fn resume(&mut self, last: Option<Passed>, back: Option<Passed>, back_latency: Span) {
         if let Some(Passed { sent, arrival }) = last {
             (self.oldest, self.arrival) = (sent, arrival);
@@ -355,7 +378,7 @@ impl Pipe {
         }
     }
 
-    /// The last that passed is still under way: this segment.
+    /// Adds a segment that is already in flight; the caller schedules its arrival.
     pub fn put_on_way(&mut self, segment: Segment, yard: &mut Yard) {
         yard.push(&mut self.segments, segment);
         self.flying += 1;
@@ -383,7 +406,7 @@ impl Pipe {
         Passage::Sent { arrival: self.arrival }
     }
 
-    /// Puts the next `count` waiting segments on their way, together.
+    /// Sends the next `count` waiting segments together, sampling their delay.
     fn launch(&mut self, count: u32, road: &mut Road<'_>) {
         let jitter = Span::from_micros(road.dice.below(road.jitter.micros() + 1));
         let now = road.queue.now();
@@ -395,7 +418,7 @@ impl Pipe {
         };
     }
 
-    /// The next `count` waiting segments arrive with the last that was sent.
+    /// Schedules the next `count` waiting segments to arrive with the last one sent.
     fn fly(&mut self, count: u32, road: &mut Road<'_>) {
         for _ in 0..count {
             road.queue.push(self.arrival, Due::Net(NetDue::Arrives(road.place)));
@@ -403,8 +426,8 @@ impl Pipe {
         }
     }
 
-    /// Stops the stream until a retransmission gets through; the next is the first of the series
-    /// that began with the oldest segment and is still to come.
+    /// Stalls the pipe until a retransmission succeeds. Schedules the next future one in the
+    /// back-off series of the oldest segment.
     fn stall(&mut self, head: Head, place: Place, queue: &mut Queue) {
         let mut retries = 0;
         let mut due = self.oldest + RETRY_FIRST;
@@ -417,7 +440,7 @@ impl Pipe {
     }
 }
 
-/// How long after this many retransmissions the next one comes.
+/// Returns the retransmission timeout after `retries` failed attempts.
 fn pause(retries: u8) -> Span {
     (RETRY_FIRST * (1 << retries.min(20))).min(RETRY_LONGEST)
 }

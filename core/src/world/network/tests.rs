@@ -1,4 +1,4 @@
-//! What the network promises to those who live on it.
+//! Tests of the network's TCP semantics.
 
 use std::net::Ipv4Addr;
 
@@ -13,12 +13,12 @@ const B: ActorId = ActorId(1);
 const BUS: u16 = 17_001;
 const DELAY: Delay = Delay { latency: Span::from_micros(200), jitter: Span::from_micros(200) };
 
-/// Two hosts, 7000 and 7001, and everything that was heard: when (in µs), by whom, what.
+/// Two hosts, 7000 and 7001, and a log of their inputs: time in µs, receiver and description.
 struct Lab {
     network: Network,
     queue: Queue,
     heard: Vec<(u64, ActorId, String)>,
-    /// The name that the host has for the connection it accepted last.
+    /// The ID of the most recently accepted connection.
     accepted: Option<ConnId>,
 }
 
@@ -31,7 +31,7 @@ impl Lab {
         Lab { network, queue: Queue::default(), heard: Vec::new(), accepted: None }
     }
 
-    /// A connection from A to B, and the name that B has for it.
+    /// Connects A to B and returns B's ID for the connection.
     fn linked(service: Service) -> (Lab, ConnId) {
         let mut lab = Lab::new();
         lab.connect(0, service);
@@ -92,7 +92,7 @@ impl Lab {
         self.heard.iter().filter(|heard| heard.1 == by).map(|heard| heard.2.as_str()).collect()
     }
 
-    /// When this was heard, in whole milliseconds.
+    /// Returns the time of this input, in whole milliseconds.
     fn when(&self, what: &str) -> Option<u64> {
         self.heard.iter().find(|heard| heard.2 == what).map(|heard| heard.0 / 1_000)
     }
@@ -148,7 +148,7 @@ fn a_short_cut_delays_and_loses_nothing() {
     assert!(lab.words(B).is_empty());
     lab.heal();
     lab.run(1_000);
-    // Sent at 1 ms, again at 201 and 601 in vain, and at 1,401 with success.
+    // Sent at 1 ms; retransmissions fail at 201 and 601, and succeed at 1,401.
     assert_eq!(lab.words(B), ["one", "two"]);
     assert_eq!(lab.when("one"), Some(1_401));
 }

@@ -1,32 +1,33 @@
-//! The yard: where segments lie from the moment they are written until they arrive.
+//! A slab of linked FIFO lists, which stores segments from write to arrival.
 //!
-//! The problem: a cluster of a thousand has a million connections with two directions each, and at
-//! any moment a few dozen segments under way. A queue of its own for each direction would be half a
-//! gigabyte of empty queues. The idea: one yard for all. Each direction is a line that knows its
-//! first and its last segment; each segment knows the one behind it. A place that became free is
-//! taken by the next segment, so in good weather the same few places are used over and over. What a
-//! lull has under way lies in such a yard, too.
+//! A cluster of a thousand nodes has a million connections with two directions each, but only a few
+//! dozen segments in flight at a time. A queue per direction would cost half a gigabyte while
+//! empty. Instead all directions share one slab: each is a singly linked list with head and tail
+//! indices. Freed entries are reused first, so a fault-free network keeps reusing the same few.
+//! Fast-forward stores its heartbeats in such a slab too.
 
-/// Segments in the order in which they were written; they lie in a [`Yard`].
+/// A FIFO list of segments stored in a [`Yard`].
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Line {
-    /// The places of the first and the last; what they say counts only while there is one.
+    /// The slab index of the head; `last` is that of the tail. Both are meaningless while the list
+    /// is empty.
     first: u32,
     last: u32,
     len: u32,
 }
 
 impl Line {
+    /// The number of segments in the list.
     pub fn count(&self) -> u32 {
         self.len
     }
 }
 
-/// The segments of all lines.
+/// The shared storage for the elements of many FIFO lists.
 #[derive(Clone, Debug)]
 pub struct Yard<T = super::pipe::Segment> {
     places: Vec<Place<T>>,
-    /// The place that became free last, from which the other free ones follow.
+    /// The head of the free list: the most recently freed entry.
     free: Option<u32>,
     taken: u32,
 }
@@ -44,12 +45,12 @@ impl<T> Default for Yard<T> {
 }
 
 impl<T> Yard<T> {
-    /// Whether nothing is under way or waits.
+    /// Returns whether all lists are empty.
     pub fn is_empty(&self) -> bool {
         self.taken == 0
     }
 
-    /// Puts a segment at the end of a line.
+    /// Appends a segment to a list.
     pub fn push(&mut self, line: &mut Line, segment: T) {
         let at = self.take_place(segment);
         if line.len == 0 {
@@ -73,7 +74,7 @@ impl<T> Yard<T> {
         at
     }
 
-    /// Takes the first segment of a line.
+    /// Removes and returns the first segment of a list.
     pub fn pop(&mut self, line: &mut Line) -> Option<T> {
         if line.len == 0 {
             return None;
@@ -88,17 +89,17 @@ impl<T> Yard<T> {
         segment
     }
 
-    /// The first segment of a line.
+    /// Returns the first segment of a list.
     pub fn first(&self, line: &Line) -> Option<&T> {
         if line.len == 0 { None } else { self.places[line.first as usize].segment.as_ref() }
     }
 
-    /// The last segment of a line.
+    /// Returns the last segment of a list.
     pub fn last(&self, line: &Line) -> Option<&T> {
         if line.len == 0 { None } else { self.places[line.last as usize].segment.as_ref() }
     }
 
-    /// The segments of a line, first to last.
+    /// Iterates over the segments of a list, first to last.
     pub fn iter(&self, line: &Line) -> impl Iterator<Item = &T> + use<'_, T> {
         let mut next = line.first;
         (0..line.len).filter_map(move |_| {
@@ -108,7 +109,7 @@ impl<T> Yard<T> {
         })
     }
 
-    /// Throws away all but the first `len` segments of a line.
+    /// Discards all but the first `len` segments of a list.
     pub fn truncate(&mut self, line: &mut Line, len: u32) {
         let mut all = std::mem::take(line);
         while let Some(segment) = self.pop(&mut all) {

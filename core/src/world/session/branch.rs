@@ -1,7 +1,7 @@
-//! A branch: one history, from the founding of the cluster to its last moment.
+//! A branch: one timeline of a session, from cluster creation to its latest state.
 //!
-//! Doing something in the past begins another history that shares everything before: script, trace
-//! and checkpoints. A branch is named after what was done differently.
+//! Acting in the past forks a new branch, which shares the script, trace and checkpoints up to that
+//! time. A branch is named after the action that differs.
 
 use super::super::step::Step;
 use super::super::{Outside, Trace, World};
@@ -11,16 +11,17 @@ use super::moment::{Moment, Played};
 use super::script::{Entry, Script};
 use crate::words::Time;
 
-/// One history.
+/// One timeline of a session: its script, trace, checkpoints and latest state.
 #[derive(Clone, Debug)]
 pub struct Branch {
+    /// The branch's display name.
     pub(super) name: String,
-    /// The branch that it was forked from, and when.
+    /// The index of the parent branch and the time of the fork.
     pub(super) from: Option<(usize, Time)>,
     pub(super) script: Script,
     pub(super) trace: Trace,
     pub(super) checkpoints: Checkpoints,
-    /// Its last moment.
+    /// The state at the end of the branch.
     pub(super) end: Moment,
 }
 
@@ -36,17 +37,17 @@ impl Branch {
         &self.name
     }
 
-    /// The number of the branch that it was forked from, and when.
+    /// The index of the parent branch and the time of the fork; `None` for the first branch.
     pub fn from(&self) -> Option<(usize, Time)> {
         self.from
     }
 
-    /// What was done, in order.
+    /// The inputs of the branch, in order.
     pub fn script(&self) -> &Script {
         &self.script
     }
 
-    /// All that happened in it, also before it was forked.
+    /// The events of the branch, including those before the fork.
     pub fn trace(&self) -> &Trace {
         &self.trace
     }
@@ -56,16 +57,18 @@ impl Branch {
         self.end.world.digest()
     }
 
-    /// The first moment that can be shown: the founding, unless that was forgotten.
+    /// The earliest time that can be shown: cluster creation, unless that history was discarded.
     pub fn begins_at(&self) -> Time {
         self.checkpoints.first_at()
     }
 
+    /// The time at the end of the branch.
     pub fn ends_at(&self) -> Time {
         self.end.world.now()
     }
 
-    /// Another history that is the same up to `moment`, by which so many events had happened.
+    /// Forks a branch that is identical up to `moment` and keeps the first `events` events.
+    /// `number` is this branch's index.
     pub(super) fn fork(
         &self,
         number: usize,
@@ -95,24 +98,24 @@ impl Branch {
         }
     }
 
-    /// Does a step at the end, and lets time pass for as long as it waits.
+    /// Appends a step and runs until it completes.
     pub(super) fn step(&mut self, step: Step) {
         self.script.push(Entry::Step(Box::new(step)));
         self.play_out();
     }
 
-    /// Does at the end what a program outside did, at this time or as soon after it as time is.
+    /// Appends and applies an external input at `at`, or at the end of the branch if that is later.
     pub(super) fn outside(&mut self, at: Time, what: Outside) {
         let entry = Entry::Outside(at.max(self.ends_at()), what);
         match self.script.last() {
-            // That time passed until then is said by the entry itself.
+            // The new entry's own time makes the trailing `Pass` redundant.
             Some(Entry::Pass(_)) => self.script.replace_last(entry),
             Some(_) | None => self.script.push(entry),
         }
         self.play_out();
     }
 
-    /// Lets time pass at the end.
+    /// Extends the branch by running until `until`.
     pub(super) fn pass(&mut self, until: Time) {
         match self.script.last() {
             Some(Entry::Pass(_)) => self.script.replace_last(Entry::Pass(until)),
@@ -121,14 +124,14 @@ impl Branch {
         self.play_out();
     }
 
-    /// Does what a script says.
+    /// Appends script entries and runs them.
     pub(super) fn follow(&mut self, script: impl IntoIterator<Item = Entry>) {
         script.into_iter().for_each(|entry| self.script.push(entry));
         self.play_out();
     }
 
-    /// Forgets the oldest part of the past for the budget: of the script, and what can no longer
-    /// be played to without it.
+    /// Enforces the memory budget by trimming the trace, and discarding the oldest script entries
+    /// and the checkpoints that need them.
     pub(super) fn fit(&mut self, budget: &Budget) {
         self.trace.fit(budget.trace_bytes);
         if self.script.bytes() <= budget.script_bytes {
@@ -138,13 +141,13 @@ impl Branch {
         if self.checkpoints.newest().entries() < middle {
             self.checkpoints.keep_now(&self.end, self.script.bytes_ever());
         }
-        // A little at a time: clients wait meanwhile.
+        // Trim in small amounts, because clients are blocked meanwhile.
         let enough = budget.script_bytes - budget.script_bytes / 64;
         self.script.forget(enough, self.checkpoints.newest().entries());
         self.checkpoints.forget_before(self.script.start());
     }
 
-    /// Plays what has not been played yet, with a checkpoint whenever one is due.
+    /// Runs the rest of the script, taking checkpoints as they become due.
     fn play_out(&mut self) {
         loop {
             let to = self.checkpoints.due_at();
@@ -156,7 +159,7 @@ impl Branch {
         }
     }
 
-    /// The world of this branch at a time.
+    /// Returns the state at `time`, replayed from the nearest checkpoint.
     pub(super) fn at(&self, time: Time) -> Moment {
         if time >= self.ends_at() {
             return self.end.clone();

@@ -1,18 +1,18 @@
-//! Checkpoints: earlier moments from which a run can be played again.
+//! Checkpoints: saved states from which a run can be replayed.
 //!
-//! The problem: any moment of a long run must be back within a frame, and memory is bounded. The
-//! idea: a clone of the world about once a second; what lies between is played again. When the
-//! budget is used up, the older half is thinned out to every second one, so that what happened
-//! lately stays close at hand and what is long ago is still there, a little further away. The first
-//! checkpoint stays, unless the script after it is forgotten.
+//! Any time in a long run must be reachable within one frame, with bounded memory. So the world is
+//! cloned about once a simulated second, and the times in between are replayed. When the budget is
+//! exceeded, every second checkpoint in the older half is dropped, so that recent times stay quick
+//! to reach and old ones take a little longer. The first checkpoint stays, unless the script after
+//! it is discarded.
 //!
-//! A clone costs as much time as some hundred events. So none is made while nobody does anything
-//! and little happens: that is played again quickly. A world that is larger than the budget has
-//! only its first checkpoint.
+//! A clone costs as much as a few hundred events, so none is taken while there is no input and
+//! little activity, which replays quickly. A world larger than the budget has only its first
+//! checkpoint.
 //!
-//! Clones share what has not changed since. So a checkpoint weighs what was changed since the one
-//! before it: what nodes say and hold in any second, as much of the keys as clients can have
-//! touched, and each large value that is new. It is an estimate from above.
+//! Clones share unchanged state, so the size of a checkpoint is what changed since the previous
+//! one: the node state that changes every second, the keys that clients can have touched, and each
+//! new large value. The estimate is an upper bound.
 
 use std::sync::Arc;
 
@@ -20,31 +20,32 @@ use super::moment::Moment;
 use crate::data::Keyspace;
 use crate::words::{Span, Time};
 
-/// How much time passes between two checkpoints.
+/// The simulated time between checkpoints.
 const INTERVAL: Span = Span::from_secs(1);
-/// While nobody does anything, a checkpoint waits for so many events, but not for longer than this.
+/// Without input, a checkpoint is deferred until this many events have happened, or for at most
+/// `QUIET_MAX`.
 const QUIET_EVENTS: u64 = 1_000;
 const QUIET_MAX: Span = Span::from_secs(10);
 
-/// What a key takes at most beside its value, in all trees in which it stands.
+/// The maximum overhead of a key, excluding its value, across all trees that index it.
 const KEY_BYTES: u64 = 512;
-/// What one entry of the script changes at most of trees of keys.
+/// The maximum number of bytes of key trees that one script entry changes.
 const ENTRY_BYTES: u64 = 32 << 10;
-/// What a node holds for a client.
+/// The bytes that a node stores per client.
 const CLIENT_BYTES: u64 = 1 << 10;
-/// What changes of all that one node holds for another one, with their connection.
+/// The bytes that change per pair of nodes, including their connection.
 const PAIR_BYTES: u64 = 448;
-/// The rest of a node.
+/// The remaining bytes per node.
 const NODE_BYTES: u64 = 16 << 10;
 
 /// The checkpoints of one branch, oldest first. Branches share those before the fork.
 #[derive(Clone, Debug)]
 pub struct Checkpoints {
     list: Vec<Kept>,
-    /// When it was last decided whether to keep one.
+    /// The last time at which a checkpoint was considered.
     looked_at: Time,
     bytes_max: u64,
-    /// Whether the budget is enough for one clone.
+    /// Whether one clone fits in the budget.
     has_room: bool,
     dropped: u64,
 }
@@ -53,9 +54,9 @@ pub struct Checkpoints {
 struct Kept {
     at: Time,
     moment: Arc<Moment>,
-    /// How much the whole script took by then.
+    /// The cumulative size of the script at this checkpoint, in bytes.
     script_bytes: u64,
-    /// What it weighs.
+    /// The estimated size of the checkpoint, in bytes.
     bytes: u64,
 }
 
@@ -66,12 +67,12 @@ impl Checkpoints {
         Checkpoints { list, looked_at: at, bytes_max, has_room: bytes <= bytes_max, dropped: 0 }
     }
 
-    /// When the next one may be due.
+    /// The earliest time of the next checkpoint; `Time::MAX` if none fits in the budget.
     pub fn due_at(&self) -> Time {
         if self.has_room { self.looked_at + INTERVAL } else { Time::MAX }
     }
 
-    /// Keeps a moment, if one is due, by which the script took so much.
+    /// Takes a checkpoint if one is due. `script_bytes` is the script's cumulative size.
     pub fn keep(&mut self, moment: &Moment, script_bytes: u64) {
         let now = moment.world.now();
         if now < self.due_at() {
@@ -87,7 +88,7 @@ impl Checkpoints {
         }
     }
 
-    /// Keeps a moment, due or not.
+    /// Takes a checkpoint unconditionally, thinning out older ones to fit the budget.
     pub fn keep_now(&mut self, moment: &Moment, script_bytes: u64) {
         let at = moment.world.now();
         let bytes = self.list.last().map_or(0, |last| weight(moment, script_bytes, last));
@@ -101,7 +102,7 @@ impl Checkpoints {
         self.list.iter().map(|kept| kept.bytes).sum()
     }
 
-    /// When the first one is.
+    /// The time of the oldest checkpoint.
     pub fn first_at(&self) -> Time {
         self.list.first().map_or(Time::ZERO, |kept| kept.at)
     }
@@ -110,20 +111,20 @@ impl Checkpoints {
         &self.list.last().expect("the last checkpoint always stays").moment
     }
 
-    /// Gives up those before this place of the script; the last one lies after it.
+    /// Drops the checkpoints before this script index. The newest must not be among them.
     pub fn forget_before(&mut self, place: usize) {
         let before = self.list.len();
         self.list.retain(|kept| kept.moment.entries() >= place);
         self.dropped += (before - self.list.len()) as u64;
     }
 
-    /// The last one at or before this time; the first if there is none.
+    /// Returns the last checkpoint at or before `time`, or the first if there is none.
     pub fn nearest(&self, time: Time) -> &Moment {
         let after = self.list.partition_point(|kept| kept.at <= time);
         &self.list[after.saturating_sub(1)].moment
     }
 
-    /// The same checkpoints, without those after a moment.
+    /// Returns a copy without the checkpoints after `time`.
     pub fn up_to(&self, time: Time) -> Checkpoints {
         let kept = self.list.partition_point(|kept| kept.at <= time).max(1);
         Checkpoints { list: self.list[..kept].to_vec(), looked_at: time, ..*self }
@@ -134,12 +135,12 @@ impl Checkpoints {
         self.list.len()
     }
 
-    /// How many were given up for the budget.
+    /// The number of checkpoints dropped to meet the budget.
     pub fn dropped(&self) -> u64 {
         self.dropped
     }
 
-    /// Gives up every second one of the older half, at least one of three.
+    /// Drops every second checkpoint of the older half; at least one if there are three.
     fn thin_out(&mut self) {
         let half = self.list.len().div_ceil(2);
         let before = self.list.len();
@@ -152,7 +153,7 @@ impl Checkpoints {
     }
 }
 
-/// What a moment weighs at most, in bytes, beside the one before it.
+/// Returns an upper bound on the bytes that a checkpoint adds to the previous one.
 fn weight(moment: &Moment, script_bytes: u64, before: &Kept) -> u64 {
     let world = &moment.world;
     let keys: u64 = world.servers().map(|(_, _, server)| server.node.keyspace().len() as u64).sum();
@@ -164,7 +165,7 @@ fn weight(moment: &Moment, script_bytes: u64, before: &Kept) -> u64 {
         + world.outside_connections() as u64 * CLIENT_BYTES
 }
 
-/// The large values that nodes have written since then.
+/// Returns the bytes of the large values written since `before`.
 fn large_values(moment: &Moment, before: &Moment) -> u64 {
     let none = Keyspace::new();
     let new = |id, now: &Keyspace| {
@@ -174,7 +175,7 @@ fn large_values(moment: &Moment, before: &Moment) -> u64 {
     moment.world.servers().map(|(id, _, server)| new(id, server.node.keyspace())).sum()
 }
 
-/// Each node's table of all nodes, and its slots.
+/// Estimates the bytes of all nodes' peer tables and slot maps.
 fn nodes_weight(moment: &Moment) -> u64 {
     let nodes = moment.world.servers().count() as u64;
     nodes * (nodes * PAIR_BYTES + NODE_BYTES)

@@ -1,7 +1,7 @@
-//! The first lines of a run as text: the cluster, and the settings of its nodes.
+//! The header of a saved run: the cluster line and the node settings.
 //!
-//! The cluster is one line of words, each a row here; a setting is a line of its own, and only
-//! those stand there that differ from what nodes have by themselves.
+//! The cluster is one line of `name=value` fields, defined by a table here. Each setting has its
+//! own line, and only non-default settings are written.
 
 use super::super::Setup;
 use super::super::sentinels::COUNT_MAX;
@@ -9,14 +9,14 @@ use super::text::{LoadError, TITLE, wrong};
 use crate::node::{BrokenRule, Config, Profile, Switch, Version};
 use crate::words::{Span, Time};
 
-/// As many nodes as a lesson may have, too.
+/// The maximum number of nodes, the same as in a lesson.
 const NODES_MAX: u64 = 1_000;
 
-/// A number among the words of the second line.
+/// A `name=value` field of the cluster line.
 struct Field {
     name: &'static str,
     write: fn(&mut Setup, &str) -> Option<()>,
-    /// Nothing if there is nothing to say.
+    /// Formats the field's value; `None` omits the field.
     read: fn(&Setup) -> Option<String>,
 }
 
@@ -104,13 +104,13 @@ const FIELDS: &[Field] = &[
     },
 ];
 
-/// How many nodes there are that know nobody, of those with cluster support or of those without.
+/// Formats the number of empty nodes, if there are any and their `cluster-enabled` matches.
 fn empty(setup: &Setup, cluster_enabled: Switch) -> Option<String> {
     let is_meant = setup.empty > 0 && setup.config.cluster_enabled == cluster_enabled;
     is_meant.then(|| setup.empty.to_string())
 }
 
-/// Puts a value into its place, if there is one.
+/// Stores `value` in `place`; `None` if there is no value.
 fn put<T>(place: &mut T, value: Option<T>) -> Option<()> {
     value.map(|value| *place = value)
 }
@@ -119,7 +119,7 @@ fn bounded(text: &str, max: u16) -> Option<u16> {
     text.parse().ok().filter(|&number| number <= max)
 }
 
-/// Writes the lines before the first entry.
+/// Writes the header lines that precede the first entry.
 pub(super) fn write(setup: &Setup, out: &mut String) {
     out.push_str(TITLE);
     out.push_str("\ncluster");

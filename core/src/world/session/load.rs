@@ -1,9 +1,9 @@
-//! Reading a run and playing it, a few lines at a time.
+//! Incremental parsing and replay of a saved run.
 //!
-//! The problem: a text may be anything, and a record of real clients is long. The idea: read some
-//! lines, play them, and say how far that came, so that whoever drives it can show progress or
-//! stop. What was not written by this program is pointed at with line, column and remedy. A record
-//! whose writer was killed has no last line; it is played as far as it goes.
+//! The text is untrusted, and recordings of real clients are long. The loader parses and replays a
+//! batch of lines at a time and reports its progress, so that the caller can display it or cancel.
+//! Malformed input is reported with line, column and a remedy. A recording whose writer was killed
+//! lacks its last line, and is replayed as far as it goes.
 
 use std::borrow::Cow;
 
@@ -16,12 +16,12 @@ use super::text::{LoadError, TITLE, wrong};
 use super::{Budget, Session, head};
 use crate::words::{ConnId, Span, Time, Typed, Word, split_words};
 
-/// How many lines are played in one go, and for how long their steps may wait: only then it is seen
-/// how much time they took.
+/// The maximum number of lines in one batch. `WAITS_AT_ONCE` bounds the batch's waiting time,
+/// because the time limit is checked only between batches.
 const LINES_AT_ONCE: usize = 512;
 const WAITS_AT_ONCE: Span = Span::from_secs(600);
 
-/// A text that is being played.
+/// An incremental parser and player of a saved run.
 pub struct Loader<'a> {
     session: Session,
     lines: Lines<'a>,
@@ -29,30 +29,31 @@ pub struct Loader<'a> {
     time_max: Span,
 }
 
-/// How far a text was played.
+/// The progress of a loader after one batch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Progress {
-    /// There is more; so many bytes are not read yet.
+    /// This many bytes of input remain.
     Left(usize),
+    /// The whole text has been replayed.
     Ended(Ending),
 }
 
-/// How a text ended.
+/// The result of comparing a replay with the digest in the saved run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ending {
-    /// With the digest that it says.
+    /// The replay has the recorded digest.
     Same,
-    /// With another one.
+    /// The replay's digest differs from the recorded one, `said`.
     Differs { said: u64 },
-    /// The last line is missing, or the end of it.
+    /// The final line with the digest is missing or truncated.
     Missing,
 }
 
 impl Ending {
-    /// What to tell of a run that did not end as its text says.
+    /// Returns a message for the user, unless the replay matched its digest.
     ///
-    /// Every byte of every answer counts in a digest. So a version that knows one command more, and
-    /// lists it in its answer to `COMMAND`, plays such a run to another digest.
+    /// Every byte of every reply enters the digest. So a version with one more command replays a
+    /// run that calls `COMMAND` to a different digest.
     pub fn remark(self) -> Option<String> {
         match self {
             Ending::Same => None,
@@ -70,8 +71,8 @@ impl Ending {
 }
 
 impl<'a> Loader<'a> {
-    /// Reads the lines before the first entry. The run is refused if it takes more virtual time
-    /// than `time_max`.
+    /// Parses the header and forms the cluster. `time_max` maps the node count to the simulated
+    /// time limit, beyond which the run is rejected.
     pub fn new(
         text: &'a str,
         level: Level,
@@ -98,20 +99,22 @@ impl<'a> Loader<'a> {
         Ok(Loader { session, lines, reader, time_max })
     }
 
+    /// The session as replayed so far.
     pub fn session(&self) -> &Session {
         &self.session
     }
 
+    /// Consumes the loader and returns the session as replayed so far.
     pub fn into_session(self) -> Session {
         self.session
     }
 
-    /// Reads and plays some lines more.
+    /// Parses and replays the next batch of lines.
     pub fn play_some(&mut self) -> Result<Progress, LoadError> {
         let (mut script, mut waits) = (Vec::new(), Span::ZERO);
         let progress = loop {
             let is_enough = script.len() >= LINES_AT_ONCE || waits >= WAITS_AT_ONCE;
-            // A step must not be played before it is known whether it is broken off.
+            // A step must be in the same batch as a `break` that interrupts it.
             if is_enough && !self.lines.is_next("break") {
                 break Progress::Left(self.lines.rest.len());
             }
@@ -144,7 +147,7 @@ impl<'a> Loader<'a> {
         self.lines.line
     }
 
-    /// The digest that the text says; nothing may follow it.
+    /// Parses the recorded digest, which must be the last line.
     fn read_end(&self, text: &str) -> Result<Ending, LoadError> {
         let digits = text.strip_prefix("digest=").filter(|digits| digits.len() == 16);
         let said = digits.and_then(|digits| u64::from_str_radix(digits, 16).ok());
@@ -182,7 +185,7 @@ impl<'a> Loader<'a> {
 }
 
 impl Session {
-    /// Reads what was saved or recorded, and plays it as far as it goes.
+    /// Parses and replays a saved or recorded run, tolerating a missing or different digest.
     pub fn open(text: &str) -> Result<(Session, Ending), LoadError> {
         let (level, budget) = (Level::Full, Budget::default());
         let mut loader = Loader::new(text, level, budget, Session::node_time_max)?;
@@ -193,7 +196,7 @@ impl Session {
         }
     }
 
-    /// Reads what [`Session::save`] wrote, and plays it to its end, which must be the same.
+    /// Parses and replays the output of [`Session::save`]. Fails unless the digest matches.
     pub fn load(text: &str) -> Result<Session, LoadError> {
         let (session, ending) = Session::open(text)?;
         let last = text.lines().count();
@@ -214,11 +217,11 @@ impl Session {
     }
 }
 
-/// The lines of a text.
+/// A cursor over the lines of a text.
 struct Lines<'a> {
-    /// What is not read yet.
+    /// The unread text.
     rest: &'a str,
-    /// How many were read.
+    /// The number of lines read.
     line: usize,
 }
 
@@ -233,23 +236,23 @@ impl<'a> Lines<'a> {
         Some(line.trim_end())
     }
 
-    /// The next line as it was typed; an empty one if there is none.
+    /// Returns the next line with typed input normalised; empty at the end of the text.
     fn next_typed(&mut self) -> Cow<'a, str> {
         self.next().map_or(Cow::Borrowed(""), |line| Typed::Verb.line(line))
     }
 
-    /// Whether the next line begins with this word.
+    /// Returns whether the next line begins with `word`.
     fn is_next(&self, word: &str) -> bool {
         let rest = self.rest.strip_prefix(word);
         rest.is_some_and(|rest| rest.starts_with(char::is_whitespace))
     }
 }
 
-/// Reads entries, whose times do not go back.
+/// A parser of script entries, which checks that their times never decrease.
 struct Reader {
     origin: Time,
     last: Span,
-    /// The least number that the next connection may have.
+    /// The lowest connection ID not yet used.
     next_conn: u32,
 }
 
@@ -265,7 +268,7 @@ impl Reader {
         }
     }
 
-    /// What a program outside did.
+    /// Parses an `open`, `send` or `close` line of an external client.
     fn outside(&mut self, number: usize, line: &str) -> Result<Entry, LoadError> {
         let words = split_words(line).map_err(|error| {
             wrong(number, error.column, &error.to_string(), "close the quotes".to_owned())
@@ -333,7 +336,7 @@ mod tests {
     const HEAD: &str = "hashslot session 1\ncluster masters=3 replicas=0 port=7000 seed=1\n";
     const BODY: &str = "open 1s 0 7000\nsend 1.0002s 0 \"PING\\r\\n\"\nclose 2s 0\nuntil 3s\n";
 
-    /// How a text ends, and the digest there.
+    /// Replays a text and returns its ending and final digest.
     fn play(text: &str) -> Result<(Ending, u64), LoadError> {
         let budget = Budget::default();
         let mut loader = Loader::new(text, Level::Off, budget, Session::node_time_max)?;

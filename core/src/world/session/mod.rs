@@ -1,17 +1,17 @@
-//! A session: one cluster, all that was done to it, and all that might have been.
+//! Sessions: a simulation with history, rewinding and branches.
 //!
-//! The problem: a learner wants to go back, look again, and try something else, and nothing of what
-//! was seen may be lost. The idea: a session is a setup and a few branches; a branch is a script,
-//! its trace, and checkpoints on the way. Going back is playing again from the nearest checkpoint,
-//! without recording; doing something in the past forks a branch. There is no code that undoes
-//! anything.
+//! A learner can go back in time and try something else without losing what was seen. A session is
+//! a setup and a set of branches; a branch is a script, its trace and periodic checkpoints. Seeking
+//! back replays from the nearest checkpoint without recording, and acting in the past forks a
+//! branch. Nothing is ever undone.
 //!
-//! The session has a *present* in one branch. At the end of the branch, time goes on and is
-//! recorded; before it, time moves through what is known already.
+//! The session has a *present*: a cursor in one branch. At the end of the branch, advancing time
+//! simulates and records; before the end, it replays.
 //!
-//! - `script`: the entries of a run; `moment`: how they are played; `checkpoint`: earlier moments;
-//! - `branch`: one history; `text`, `head`, `load`: a run as plain text, and reading it back;
-//! - `outside`: what programs outside of the simulation do to it, and hear from it.
+//! - A script lists the inputs of a run, and checkpoints store states from which it can be
+//!   replayed.
+//! - A branch can be saved as plain text and loaded again.
+//! - External clients act on the first branch, and their actions become script entries.
 
 mod branch;
 mod checkpoint;
@@ -35,14 +35,15 @@ pub use moment::{Moment, Played};
 pub use script::{Entry, Script};
 pub use text::{Forgotten, LoadError, Scribe};
 
-/// How much memory a session may use for its past.
+/// The memory limits for a session's history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Budget {
-    /// For the checkpoints of each branch.
+    /// The limit for the checkpoints of each branch, in bytes.
     pub checkpoint_bytes: u64,
-    /// For the trace of each branch.
+    /// The limit for the trace of each branch, in bytes.
     pub trace_bytes: usize,
-    /// For the script of each branch. A script that has forgotten its beginning cannot be saved.
+    /// The limit for the script of each branch, in bytes. A script whose start was discarded cannot
+    /// be saved.
     pub script_bytes: u64,
 }
 
@@ -54,18 +55,19 @@ impl Default for Budget {
 
 const NODE_SECONDS_MAX: u64 = 24 * 3_600;
 
-/// What was given up for the budget.
+/// The amount of history discarded to meet the memory budget.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Dropped {
-    /// Seeking among the older moments plays a little longer for these.
+    /// The number of checkpoints dropped; seeking to old times takes a little longer.
     pub checkpoints: u64,
-    /// The oldest events are not there any more; the moments are.
+    /// The number of oldest events discarded; their times can still be reached by seeking.
     pub events: usize,
-    /// The oldest entries of the script, and with them all moments before [`Session::begins_at`].
+    /// The number of oldest script entries discarded; times before [`Session::begins_at`] are
+    /// unreachable.
     pub entries: usize,
 }
 
-/// A place in a branch, to the very step.
+/// A position in a branch, exact to the script entry, from which to fork later.
 #[derive(Clone, Debug)]
 pub struct Bookmark {
     number: usize,
@@ -73,33 +75,37 @@ pub struct Bookmark {
     events: usize,
 }
 
-/// A cluster, its past, and its other pasts.
+/// A simulated cluster with its history and alternative branches.
 #[derive(Clone, Debug)]
 pub struct Session {
+    /// The level at which events are recorded.
     level: Level,
     budget: Budget,
+    /// All branches; the first is the original run.
     branches: Vec<Branch>,
     current: usize,
-    /// The present, if it is not the end of the branch.
+    /// The state at the present, if that is before the end of the branch.
     back: Option<Moment>,
 }
 
 impl Session {
-    /// A session on a cluster that has just formed; it keeps the whole trace.
+    /// Forms a cluster and starts a session with a full trace. Panics if the cluster does not form.
     pub fn new(setup: Setup) -> Session {
         Session::with(setup, Level::Full, Budget::default())
     }
 
+    /// Forms a cluster and starts a session with this trace level and budget. Panics if the cluster
+    /// does not form.
     pub fn with(setup: Setup, level: Level, budget: Budget) -> Session {
         Session::on(World::formed(setup), level, budget)
     }
 
-    /// A session as [`Session::new`] makes it; nothing if the cluster does not form.
+    /// Like [`Session::new`], but returns `None` if the cluster does not form.
     pub fn try_new(setup: Setup) -> Option<Session> {
         Session::try_with(setup, Level::Full, Budget::default())
     }
 
-    /// A session as [`Session::with`] makes it; nothing if the cluster does not form.
+    /// Like [`Session::with`], but returns `None` if the cluster does not form.
     pub fn try_with(setup: Setup, level: Level, budget: Budget) -> Option<Session> {
         Some(Session::on(World::try_formed(setup)?, level, budget))
     }
@@ -109,13 +115,14 @@ impl Session {
         Session { level, budget, branches: vec![trunk], current: 0, back: None }
     }
 
-    /// How long a cluster of so many nodes may be played in one go: 4 hours of six nodes, which a
-    /// browser does in half a minute; of more nodes, less.
+    /// Returns the limit on simulated time for one replay of `nodes` nodes. It is inversely
+    /// proportional: 4 hours for six nodes, which take a browser half a minute.
     pub const fn node_time_max(nodes: u64) -> Span {
         let nodes = if nodes == 0 { 1 } else { nodes };
         Span::from_secs(NODE_SECONDS_MAX / nodes)
     }
 
+    /// The setup from which the cluster was created.
     pub fn setup(&self) -> &Setup {
         self.world().setup()
     }
@@ -124,7 +131,7 @@ impl Session {
         self.level
     }
 
-    /// The world as it is in the present.
+    /// The world at the present.
     pub fn world(&self) -> &World {
         match &self.back {
             Some(moment) => &moment.world,
@@ -132,21 +139,23 @@ impl Session {
         }
     }
 
+    /// The simulated time of the present.
     pub fn now(&self) -> Time {
         self.world().now()
     }
 
-    /// Where the known past of this branch begins: the founding, unless that was forgotten.
+    /// The earliest reachable time of the current branch: cluster creation, unless that history was
+    /// discarded.
     pub fn begins_at(&self) -> Time {
         self.branch().begins_at()
     }
 
-    /// Where the known past of this branch ends.
+    /// The latest simulated time of the current branch.
     pub fn ends_at(&self) -> Time {
         self.branch().ends_at()
     }
 
-    /// Whether the present is the end of the branch.
+    /// Returns whether the present is the end of the current branch.
     pub fn is_at_end(&self) -> bool {
         self.back.is_none()
     }
@@ -160,7 +169,7 @@ impl Session {
         &self.branches
     }
 
-    /// How much time has been played, in all branches together.
+    /// The total simulated time of all branches, counting shared history once.
     pub fn time_played(&self) -> Span {
         let played = |branch: &Branch| {
             let from = branch.from().map_or(branch.end.world.origin(), |(_, at)| at);
@@ -169,25 +178,27 @@ impl Session {
         self.branches.iter().map(played).fold(Span::ZERO, |sum, span| sum + span)
     }
 
-    /// The number of the branch in which the present is.
+    /// The index of the current branch.
     pub fn current(&self) -> usize {
         self.current
     }
 
+    /// The current branch.
     pub fn branch(&self) -> &Branch {
         &self.branches[self.current]
     }
 
-    /// All that happened in this branch, also after the present.
+    /// The trace of the current branch, including events after the present.
     pub fn trace(&self) -> &Trace {
         &self.branch().trace
     }
 
-    /// The position in the trace of the first event after the present.
+    /// The trace position of the first event after the present.
     pub fn position(&self) -> usize {
         self.trace().at(just_after(self.now()))
     }
 
+    /// Returns how much of the current branch's history was discarded to meet the budget.
     pub fn dropped(&self) -> Dropped {
         let branch = self.branch();
         Dropped {
@@ -197,11 +208,12 @@ impl Session {
         }
     }
 
-    /// Does a step in the present. In the past this begins a branch, named after the step.
+    /// Applies a step at the present. Before the end of the branch, this forks a new branch named
+    /// after the step.
     ///
-    /// What is stored has the ids of nodes in it: so a run that was saved is the same run in any
-    /// version. A step with the id of a node that is not there does nothing; [`World::with_ids`]
-    /// says why.
+    /// The step is stored with node IDs substituted, so that a saved run replays the same in every
+    /// version. A step that needs the ID of a missing node does nothing; [`World::with_ids`] gives
+    /// the reason.
     pub fn apply(&mut self, step: &Step) {
         let Ok(with_ids) = self.world().with_ids(step).map(Cow::into_owned) else { return };
         if self.back.is_some() {
@@ -212,7 +224,8 @@ impl Session {
         self.settle();
     }
 
-    /// Lets time pass: through what is known already, then further.
+    /// Advances the present by `span`, replaying up to the end of the branch and simulating beyond
+    /// it.
     pub fn run_for(&mut self, span: Span) {
         let until = self.now() + span;
         if until > self.ends_at() {
@@ -223,21 +236,21 @@ impl Session {
         }
     }
 
-    /// Lets time pass until the condition holds, at most `within`; whether it does.
+    /// Runs until the condition holds, for at most `within`. Returns whether it holds.
     pub fn run_until(&mut self, condition: &Condition, within: Span) -> bool {
         self.apply(&Step::RunUntil { condition: *condition, within });
         self.world().holds(condition)
     }
 
-    /// Moves the present to a time of this branch, between its beginning and its end.
+    /// Moves the present to `time`, clamped to the range of the current branch.
     pub fn seek(&mut self, time: Time) {
         let branch = self.branch();
         let time = time.max(branch.begins_at());
         self.back = (time < branch.ends_at()).then(|| branch.at(time));
     }
 
-    /// Looks at the world at regular times, from one of the past on, and at the end of the branch;
-    /// at most until `look` has seen enough.
+    /// Replays from `from`, calling `look` with the world at intervals of `every` and at the end of
+    /// the branch, until it breaks.
     pub fn watch(&self, from: Time, every: Span, mut look: impl FnMut(&World) -> ControlFlow<()>) {
         let branch = self.branch();
         let (mut moment, mut nobody) = (branch.at(from), Trace::new(Level::Off));
@@ -247,25 +260,25 @@ impl Session {
             }
             moment.play(&branch.script, moment.world.now() + every, &mut nobody);
         }
-        // At the end there is nothing that could be left out.
+        // This is the last sample, so a break makes no difference.
         let _ = look(&branch.end.world);
     }
 
-    /// Begins a branch in the present, which becomes its end; its number.
+    /// Forks a branch at the present and switches to it. Returns its index.
     pub fn fork(&mut self, name: impl Into<String>) -> usize {
         let moment = self.back.take().unwrap_or_else(|| self.branch().end.clone());
         let events = self.trace().at(just_after(moment.world.now()));
         self.begin(self.current, name.into(), moment, events)
     }
 
-    /// Remembers the end of the branch, to the very step.
+    /// Returns a bookmark for the current end of the branch.
     pub fn bookmark(&self) -> Bookmark {
         let branch = self.branch();
         Bookmark { number: self.current, moment: branch.end.clone(), events: branch.trace.len() }
     }
 
-    /// Begins a branch at a bookmark, before whatever was done at the same time after it; its
-    /// number. The bookmark's branch must not have been dropped since.
+    /// Forks a branch at a bookmark, excluding later steps with the same time, and returns its
+    /// index. The bookmark's branch must not have been dropped.
     pub fn fork_at(&mut self, bookmark: &Bookmark, name: impl Into<String>) -> usize {
         let Bookmark { number, moment, events } = bookmark.clone();
         self.begin(number, name.into(), moment, events)
@@ -279,7 +292,7 @@ impl Session {
         self.current
     }
 
-    /// Goes to the end of another branch; whether there is one of this number.
+    /// Moves the present to the end of another branch. Returns false if there is no such branch.
     pub fn switch(&mut self, number: usize) -> bool {
         let is_there = number < self.branches.len();
         if is_there {
@@ -289,9 +302,9 @@ impl Session {
         is_there
     }
 
-    /// Gives a branch up, but not the first; whether there was one of this number. Those behind it
-    /// move up by one, and those that were forked from it count as forked from what it was forked
-    /// from. Who was in it is in that one now.
+    /// Removes a branch; returns false for the first branch or an invalid index. Later indices
+    /// shift down by one. Its children are re-parented to its parent, and so is the present if it
+    /// was there.
     pub fn drop_branch(&mut self, number: usize) -> bool {
         if number == 0 || number >= self.branches.len() {
             return false;
@@ -313,7 +326,7 @@ impl Session {
         true
     }
 
-    /// The name of a branch that begins with this step: `kill 7004 at +6.2 s`.
+    /// Returns the name for a branch that begins with this step, such as `kill 7004 at +6.2 s`.
     pub fn name_of(&self, step: &Step) -> String {
         let text = step.to_string();
         let tenths = self.world().elapsed().millis() / 100;
@@ -321,8 +334,9 @@ impl Session {
         format!("{what} at +{}.{} s", tenths / 10, tenths % 10)
     }
 
-    /// After time was recorded: the present is the end, the past fits its budget, and no invariant
-    /// was broken, which would be our mistake unless a rule is broken on purpose.
+    /// Finishes a recording operation: moves the present to the end and enforces the budget. Panics
+    /// on an invariant violation, which is a simulator bug, unless the profile breaks a rule on
+    /// purpose.
     fn settle(&mut self) {
         self.back = None;
         let branch = &mut self.branches[self.current];

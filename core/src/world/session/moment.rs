@@ -1,35 +1,37 @@
-//! A moment: a place in a script, and the world there.
+//! Replay of a script against a world.
 
 use super::super::{Begun, Trace, Waited, World};
 use super::script::{Entry, Script};
 use crate::words::Time;
 
-/// A place in a script, and the world there. A clone shares almost everything.
+/// A position in a script and the world at that position. Clones share almost all their memory.
 #[derive(Clone, Debug)]
 pub struct Moment {
+    /// The world at this position.
     pub world: World,
-    /// The next entry, or the one under way.
+    /// The index of the next entry, or of the one in progress.
     next: usize,
-    /// The step before, if it still waits.
+    /// The previous step, if it is still waiting.
     begun: Option<Begun>,
 }
 
 impl Moment {
+    /// Creates the state before the first entry of a script.
     pub fn new(world: World) -> Moment {
         Moment { world, next: 0, begun: None }
     }
 
-    /// How many entries have been begun or done, of which the last may still be passing.
+    /// The number of script entries started; the last may still be in progress.
     pub fn entries(&self) -> usize {
         self.next
     }
 
-    /// Whether a step still waits for something.
+    /// Returns whether a step is still waiting to complete.
     pub fn is_waiting(&self) -> bool {
         self.begun.is_some()
     }
 
-    /// Plays the script up to this time: all that was done then has been done.
+    /// Replays the script up to and including the time `to`.
     pub fn play(&mut self, script: &Script, to: Time, trace: &mut Trace) -> Played {
         loop {
             if self.wait(script, to, trace) == Played::ToTheTime {
@@ -55,7 +57,8 @@ impl Moment {
                 }
                 Some(&Entry::Pass(until)) => {
                     self.pass(until, to, trace);
-                    // The last entry may still grow, so it is left only for another one.
+                    // The last entry may still be extended, so move past it only if another
+                    // follows.
                     if to < until || self.next + 1 == script.len() {
                         return if to < until { Played::ToTheTime } else { Played::ToTheEnd };
                     }
@@ -65,7 +68,7 @@ impl Moment {
         }
     }
 
-    /// Lets time pass until one of the two.
+    /// Runs the world until the earlier of `until` and `to`.
     fn pass(&mut self, until: Time, to: Time, trace: &mut Trace) {
         let until = until.min(to);
         if self.world.now() < until {
@@ -73,7 +76,8 @@ impl Moment {
         }
     }
 
-    /// Lets the step that was begun wait; [`Played::ToTheTime`] if it has to go on after `to`.
+    /// Continues the wait of the pending step. Returns [`Played::ToTheTime`] if it extends beyond
+    /// `to`.
     fn wait(&mut self, script: &Script, to: Time, trace: &mut Trace) -> Played {
         let Some(begun) = &self.begun else {
             return Played::ToTheEnd;
@@ -93,11 +97,11 @@ impl Moment {
     }
 }
 
-/// How far a script was played.
+/// The reason a replay stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Played {
-    /// The time has come; the script goes on.
+    /// The target time was reached before the end of the script.
     ToTheTime,
-    /// There is no more, and nothing waits.
+    /// The script is exhausted and no step is waiting.
     ToTheEnd,
 }

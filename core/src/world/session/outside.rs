@@ -1,20 +1,20 @@
-//! Programs outside of the simulation: what they do is an entry of the script of the first branch,
-//! which is the one run that they take part in.
+//! External clients of a session. Their actions are recorded in the script of the first branch, the
+//! only one they take part in.
 
 use super::super::{News, Outside};
 use super::Session;
 use crate::words::Time;
 
 impl Session {
-    /// Lets time pass to `at` at the end of the first branch (never back), then does what a program
-    /// outside did, and lets happen all that is due at that very moment.
+    /// Runs the first branch forward to `at`, applies an external client's action, and dispatches
+    /// everything due at that time. Time never moves back.
     pub fn outside(&mut self, at: Time, input: Outside) {
         self.listen();
         self.branches[0].outside(at, input);
         self.settle();
     }
 
-    /// Lets time pass to `at` at the end of the first branch (never back).
+    /// Switches to the first branch and runs it forward to `at`, if that is after its end.
     pub fn pass_to(&mut self, at: Time) {
         self.listen();
         if at > self.ends_at() {
@@ -23,19 +23,20 @@ impl Session {
         }
     }
 
-    /// What has reached programs outside since this was last asked, in order.
+    /// Returns the output for external clients since the last call, in order.
     pub fn take_news(&mut self) -> Vec<News> {
         let mut news = Vec::new();
         self.drain_news(&mut news);
         news
     }
 
-    /// The same, to the end of a list whose memory is used again.
+    /// Appends the pending output for external clients to `news`, so that its allocation can be
+    /// reused.
     pub fn drain_news(&mut self, news: &mut Vec<News>) {
         self.branches[0].end.world.take_news(news);
     }
 
-    /// How many connections programs outside have now.
+    /// The current number of external connections.
     pub fn outside_connections(&self) -> usize {
         self.branches[0].end.world.outside_connections()
     }
@@ -57,7 +58,7 @@ mod tests {
     use crate::node::Config;
     use crate::words::{ConnId, Span};
 
-    /// A program on a connection of its own.
+    /// A session driven as an external client would drive it.
     struct Program {
         session: Session,
         conns: u32,
@@ -74,7 +75,7 @@ mod tests {
             Program { session: Session::with(setup, Level::Facts, budget), conns: 0 }
         }
 
-        /// Lets a moment pass.
+        /// Returns a time slightly after the present.
         fn later(&self) -> Time {
             self.session.now() + Span::from_micros(137)
         }
@@ -83,7 +84,7 @@ mod tests {
             self.open_by(port, None)
         }
 
-        /// The same by a host that is not the nodes' own.
+        /// Opens a connection that reaches the node through the address `host`.
         fn open_by(&mut self, port: u16, host: Option<&str>) -> ConnId {
             let conn = ConnId(self.conns);
             self.conns += 1;
@@ -106,7 +107,7 @@ mod tests {
             self.session.apply(&Step::parse(line).unwrap());
         }
 
-        /// What has reached the programs, in short.
+        /// Drains the external output and formats it as one string.
         fn heard(&mut self) -> String {
             let tell = |news: News| match news {
                 News::Up { conn } => format!("up {}", conn.0),
@@ -117,7 +118,7 @@ mod tests {
             self.session.take_news().into_iter().map(tell).collect::<Vec<_>>().join("|")
         }
 
-        /// Some of everything.
+        /// Runs a scenario with every kind of script entry.
         fn play(&mut self) {
             let one = self.open(7000);
             let other = self.open(7001);

@@ -1,18 +1,16 @@
-//! The script of a run: what was done, in order, and for how long time passed in between.
+//! The script of a run: its inputs in order, and the time between them.
 //!
-//! A run is its setup and its script and nothing else, so a moment can be saved, sent, and found
-//! again. Four kinds of entry are enough: a step (which may let time pass by itself, as a command
-//! does until its reply), what a program outside of the simulation did at a moment, time that
-//! passes, and the breaking-off of a step that still waits, which is how a branch begins in the
-//! middle of a `run`.
+//! A run is fully determined by its setup and script, so any state can be saved, shared and
+//! reproduced. There are four kinds of entry: a step (which may itself take time, as a command does
+//! until its reply), a timed action of an external client, the passing of time, and the
+//! interruption of a waiting step, which lets a branch begin in the middle of a `run`.
 //!
-//! Real clients make a million entries in a minute, so a script lies in chunks that all copies
-//! share: a copy of it copies at most the chunk that is being filled. It may forget its oldest
-//! chunks; the places of the others stay what they were.
+//! Real clients produce a million entries a minute, so entries are stored in shared chunks: cloning
+//! a script copies at most the last chunk. The oldest chunks may be discarded without changing the
+//! indices of other entries.
 //!
-//! What clients sent comes in many small pieces of memory. If they were kept for long and then
-//! given back, free memory would lie in small holes, and each later allocation would take longer.
-//! So a full chunk copies them into one.
+//! Client data arrives in many small allocations. Keeping them for long and then freeing them would
+//! fragment the heap and slow down later allocations, so a full chunk compacts them into one.
 
 use std::sync::Arc;
 
@@ -23,23 +21,24 @@ use super::super::step::Step;
 use crate::words::Time;
 
 const CHUNK: usize = 1024;
-/// Larger pieces of what was sent stay where they are.
+/// The size above which a payload is not compacted.
 const PACKED_MAX: usize = 4 << 10;
 
-/// One line of a script.
+/// One entry of a script.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Entry {
+    /// A step is applied.
     Step(Box<Step>),
-    /// A program outside did this then.
+    /// An external client acts at this time.
     Outside(Time, Outside),
-    /// Time passes until then.
+    /// The simulation runs until this time.
     Pass(Time),
-    /// The step before, which still waits, is broken off then.
+    /// The previous step, still waiting, is interrupted at this time.
     Break(Time),
 }
 
 impl Entry {
-    /// Roughly how much memory it takes.
+    /// Estimates the entry's memory use, in bytes.
     fn bytes(&self) -> u64 {
         let beside = match self {
             Entry::Step(step) => size_of::<Step>() + step_bytes(step),
@@ -52,7 +51,7 @@ impl Entry {
     }
 }
 
-/// Copies the small pieces of what was sent into one, of which each entry has its part.
+/// Compacts the small payloads of `entries` into one allocation, of which each keeps a slice.
 fn pack(entries: &mut [Entry]) {
     let len = entries.iter_mut().filter_map(small_piece).map(|bytes| bytes.len()).sum();
     let mut whole = BytesMut::with_capacity(len);
@@ -65,7 +64,7 @@ fn pack(entries: &mut [Entry]) {
     }
 }
 
-/// What an entry has sent, if it is little enough to be copied.
+/// Returns an entry's payload if it is small enough to compact.
 fn small_piece(entry: &mut Entry) -> Option<&mut Bytes> {
     match entry {
         Entry::Outside(_, Outside::Send { bytes, .. }) if bytes.len() <= PACKED_MAX => Some(bytes),
@@ -84,52 +83,56 @@ fn step_bytes(step: &Step) -> usize {
 #[derive(Clone, Debug, Default)]
 pub struct Script {
     chunks: Vec<Arc<Vec<Entry>>>,
-    /// How many entries lie in chunks that were forgotten.
+    /// The number of entries in discarded chunks.
     forgotten: usize,
     bytes: u64,
     bytes_forgotten: u64,
 }
 
 impl Script {
-    /// How many entries there were, the forgotten ones included: the place of the next.
+    /// The number of entries including discarded ones, which is the index of the next entry.
     pub fn len(&self) -> usize {
         let full = self.chunks.len().saturating_sub(1) * CHUNK;
         self.forgotten + full + self.chunks.last().map_or(0, |chunk| chunk.len())
     }
 
+    /// Returns whether no entry was ever added.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// The first place that is not forgotten.
+    /// The index of the oldest entry that has not been discarded.
     pub fn start(&self) -> usize {
         self.forgotten
     }
 
-    /// Roughly how much memory the entries take.
+    /// The estimated memory use of the retained entries, in bytes.
     pub fn bytes(&self) -> u64 {
         self.bytes
     }
 
-    /// The same, with those that were forgotten.
+    /// The estimated size of all entries including discarded ones, in bytes.
     pub fn bytes_ever(&self) -> u64 {
         self.bytes + self.bytes_forgotten
     }
 
+    /// Returns the entry at an index; `None` if it is out of range or discarded.
     pub fn get(&self, place: usize) -> Option<&Entry> {
         let at = place.checked_sub(self.forgotten)?;
         self.chunks.get(at / CHUNK)?.get(at % CHUNK)
     }
 
+    /// Returns the newest entry.
     pub fn last(&self) -> Option<&Entry> {
         self.chunks.last()?.last()
     }
 
-    /// The entries that are not forgotten.
+    /// Iterates over the retained entries, oldest first.
     pub fn iter(&self) -> impl Iterator<Item = &Entry> + '_ {
         self.chunks.iter().flat_map(|chunk| chunk.iter())
     }
 
+    /// Appends an entry.
     pub fn push(&mut self, entry: Entry) {
         self.bytes += entry.bytes();
         match self.chunks.last_mut() {
@@ -145,7 +148,7 @@ impl Script {
         }
     }
 
-    /// Puts another entry in the place of the last one.
+    /// Replaces the last entry; does nothing if there is none.
     pub fn replace_last(&mut self, entry: Entry) {
         if let Some(last) = self.chunks.last_mut().and_then(|chunk| Arc::make_mut(chunk).last_mut())
         {
@@ -155,7 +158,7 @@ impl Script {
         }
     }
 
-    /// The entries before a place.
+    /// Returns a copy with only the entries before the index `place`.
     pub fn up_to(&self, place: usize) -> Script {
         let count = place.min(self.len()).saturating_sub(self.forgotten);
         let mut chunks = self.chunks[..count.div_ceil(CHUNK)].to_vec();
@@ -169,8 +172,8 @@ impl Script {
         Script { chunks, bytes, ..*self }
     }
 
-    /// Forgets whole chunks, the oldest first, until the rest takes so little, but nothing from
-    /// this place on.
+    /// Discards the oldest whole chunks until at most `bytes_max` remain. Keeps the last chunk and
+    /// all entries from the index `before` on.
     pub fn forget(&mut self, bytes_max: u64, before: usize) {
         let mut count = 0;
         while self.bytes > bytes_max

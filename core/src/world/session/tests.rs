@@ -1,4 +1,4 @@
-//! A run is its setup and its script: however it is played, it is the same run.
+//! Tests of sessions: the same setup and script give the same run, however it is replayed.
 
 use super::*;
 use crate::node::{Config, Switch};
@@ -171,7 +171,7 @@ fn checkpoints_of_a_large_value_keep_to_their_budget() {
     let budget = Budget { checkpoint_bytes: 20 << 20, ..Budget::default() };
     let mut session = Session::with(setup(1), Level::Off, budget);
     for _ in 0..20 {
-        // The owner of the slot and its replica have four megabytes anew.
+        // The slot's owner and its replica each get a new four-megabyte value.
         session.apply(&step("7002> SETRANGE foo 4000000 x"));
         session.run_for(Span::from_secs(1));
     }
@@ -233,7 +233,7 @@ fn a_branch_that_is_dropped_leaves_the_others_in_order() {
     assert!(!session.drop_branch(0) && !session.drop_branch(5));
 }
 
-/// As the first release wrote it, in which `<id 7001>` was two words.
+/// A run saved by the first release, in which `<id 7001>` was two arguments.
 const OF_THE_FIRST_RELEASE: &str = "hashslot session 1
 cluster masters=3 replicas=1 port=7000 seed=7 latency=200us jitter=200us epoch=1767225600s
 setting cluster-node-timeout 5000

@@ -1,4 +1,4 @@
-//! A run as plain text: what is saved, shared, recorded, and put into a bug report.
+//! The text format of a run, used for saving, sharing, recording and bug reports.
 //!
 //! ```text
 //! hashslot session 1
@@ -14,14 +14,13 @@
 //! end digest=0123456789abcdef
 //! ```
 //!
-//! Steps are lines of the one grammar; times count from the founding of the cluster. `open`, `send`
-//! and `close` are what programs outside of the simulation did, each with its time and the number
-//! of the connection. An `open` ends with the host by which the program reached the node, if that
-//! is not the nodes' own address. `until` lets time pass, `break` breaks off the step before, which
-//! still waits. Reading ([`super::load`]) plays the run again and compares the digest, so a text
-//! that another version plays differently says so.
+//! Steps use the common step grammar, and times count from cluster formation. `open`, `send` and
+//! `close` are actions of external clients, each with its time and connection ID. An `open` ends
+//! with the address by which the client reached the node, if that is not the nodes' own. `until`
+//! advances time, and `break` interrupts the previous, still waiting step. Loading replays the run
+//! and compares the digest, which detects a version that replays it differently.
 //!
-//! A run that still goes on is written by a [`Scribe`], a few lines at a time.
+//! A run in progress is written incrementally by a [`Scribe`].
 
 use std::fmt::Write;
 
@@ -32,16 +31,17 @@ use crate::words::{Time, escape_arg};
 
 pub(super) const TITLE: &str = "hashslot session 1";
 
-/// Why a text is no session.
+/// An error in the text of a saved run, with its position.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}, column {column}: {message}; {help}")]
 pub struct LoadError {
-    /// From 1.
+    /// The line number, starting at 1.
     pub line: usize,
-    /// In characters, from 1.
+    /// The column in characters, starting at 1.
     pub column: usize,
+    /// The description of the error.
     pub message: String,
-    /// What would have been right.
+    /// A hint on how to correct it.
     pub help: String,
 }
 
@@ -49,18 +49,20 @@ pub(super) fn wrong(line: usize, column: usize, message: &str, help: String) -> 
     LoadError { line, column, message: message.to_owned(), help }
 }
 
-/// The beginning of the script is not there any more, so the run cannot be written down.
+/// The error when a run cannot be saved because the start of its script was discarded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
     "this run is too long to be saved: its first {entries} entries were forgotten; \
      record it from its beginning, with --record FILE"
 )]
 pub struct Forgotten {
+    /// The number of discarded entries.
     pub entries: usize,
 }
 
 impl Session {
-    /// The present run as text, if its beginning was not forgotten; see [`Session::load`].
+    /// Serialises the current branch as text for [`Session::load`]. Fails if the start of its
+    /// script was discarded.
     pub fn save(&self) -> Result<String, Forgotten> {
         let mut out = String::new();
         Scribe::on(self, self.branch(), &mut out).end(self.branch(), &mut out)?;
@@ -68,16 +70,16 @@ impl Session {
     }
 }
 
-/// Writes the first run of a session down while it goes on.
+/// An incremental writer of a session's first branch, for recording a run in progress.
 #[derive(Clone, Debug)]
 pub struct Scribe {
     origin: Time,
-    /// The first entry that is not written.
+    /// The index of the first entry not yet written.
     next: usize,
 }
 
 impl Scribe {
-    /// Writes the lines before the first entry.
+    /// Creates a writer and writes the header to `out`.
     pub fn new(session: &Session, out: &mut String) -> Scribe {
         Scribe::on(session, &session.branches()[0], out)
     }
@@ -87,13 +89,13 @@ impl Scribe {
         Scribe { origin: branch.end.world.origin(), next: 0 }
     }
 
-    /// Writes what was done since the last time. How far time has come is written with what is done
-    /// next.
+    /// Writes the entries added since the last call. A trailing `until` is held back, since it may
+    /// still be extended.
     pub fn catch_up(&mut self, session: &Session, out: &mut String) -> Result<(), Forgotten> {
         self.write(&session.branches()[0], out)
     }
 
-    /// Writes the last lines: the run ends here.
+    /// Writes the remaining entries and the final digest line.
     pub fn finish(self, session: &Session, out: &mut String) -> Result<(), Forgotten> {
         self.end(&session.branches()[0], out)
     }
@@ -113,7 +115,7 @@ impl Scribe {
             return Err(Forgotten { entries: script.start() });
         }
         while let Some(entry) = script.get(self.next) {
-            // The last entry may still grow.
+            // The last entry may still be extended.
             if matches!(entry, Entry::Pass(_)) && self.next + 1 == script.len() {
                 break;
             }

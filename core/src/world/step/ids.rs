@@ -1,12 +1,12 @@
-//! Arguments that stand for the id of a node.
+//! The `<id PORT>` argument, which stands for a node's ID.
 //!
-//! The problem: a node draws its id at random, so a line with 40 digits in it is true for one seed
-//! only. The idea: `<id 7000>`, between spaces, is one argument, which stands for the id that the
-//! node 7000 has when the line is done. [`Step::with_ids`] puts the ids in, for every kind of
-//! cluster. In quotes it is plain text: `GET "<id 7000>"`.
+//! Node IDs are random, so a line with a literal 40-digit ID is valid for one seed only.
+//! `<id 7000>`, between spaces, is a single argument that stands for the ID of node 7000 when the
+//! line is executed. [`Step::with_ids`] substitutes the IDs, for simulated and real clusters alike.
+//! In quotes it is literal text: `GET "<id 7000>"`.
 //!
-//! What a run stores has the ids in it already. So a text that was recorded is read without heed of
-//! `<id 7000>` ([`Line::parse_recorded`]): in runs of the first release these were two words.
+//! A saved run already has the IDs substituted, so it is parsed without this syntax
+//! ([`Line::parse_recorded`]): in runs of the first release, `<id 7000>` was two arguments.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -17,15 +17,15 @@ use crate::words::{NodeId, TextError, Word, split_args, split_words};
 
 use super::{Port, Step};
 
-/// The arguments of a call, and which of them stand for the id of a node.
+/// The arguments of a command, and the node ports of the `<id PORT>` arguments by index.
 pub type ArgsWithIds = (Vec<Bytes>, BTreeMap<usize, Port>);
 
-/// How such an argument begins.
+/// The prefix of an `<id PORT>` argument.
 const LEAD: &str = "<id";
 
 impl Step {
-    /// The same step with the id of a node wherever `<id PORT>` stands; else the port of a node
-    /// that has none.
+    /// Replaces each `<id PORT>` argument with the node's ID. Fails with the port of a node that
+    /// has none.
     pub fn with_ids(&self, id_of: impl Fn(Port) -> Option<NodeId>) -> Result<Cow<'_, Step>, Port> {
         let Step::Command { client, args, ids } = self else { return Ok(Cow::Borrowed(self)) };
         if ids.is_empty() {
@@ -40,17 +40,17 @@ impl Step {
     }
 }
 
-/// Whether an argument must be printed in quotes, so as not to begin the id of a node.
+/// Returns whether an argument must be quoted so that it is not parsed as the start of `<id PORT>`.
 pub(super) fn looks_like_id(arg: &[u8]) -> bool {
     arg.ends_with(LEAD.as_bytes())
 }
 
-/// `<id 7000>`.
+/// Formats the `<id PORT>` argument for a port.
 pub(super) fn spelled(port: Port) -> String {
     format!("{LEAD} {port}>")
 }
 
-/// Splits a line into arguments, of which some may stand for ids.
+/// Splits a command line into arguments, recognising `<id PORT>`.
 pub(super) fn split(text: &str) -> Result<ArgsWithIds, TextError> {
     if !text.contains(LEAD) {
         return Ok((split_args(text)?, BTreeMap::default()));

@@ -1,21 +1,17 @@
-//! A Step is what one asks of the world, and it is a line of text.
+//! Steps: the user's actions on a world, each written as one line of text.
 //!
-//! One grammar serves lessons, golden scripts, the shell, share links and bug reports. A line opens
-//! with a prompt that says who acts:
+//! One grammar serves lessons, golden scripts, the shell, share links and bug reports. A line
+//! starts with a prompt that identifies the actor:
 //!
 //! - `7000> GET k`: a plain client of that node, which shows redirects as errors;
 //! - `> GET k`: `redis-cli -c`, which follows them;
-//! - `NAME> GET k`: a client made by `$ client NAME ...`;
-//! - `$ kill 7001`: the hand of the person, through one of the [`VERBS`].
+//! - `NAME> GET k`: a client created by `$ client NAME ...`;
+//! - `$ kill 7001`: the operator, using one of the [`VERBS`].
 //!
-//! An argument `<id 7000>` stands for the id of that node.
+//! The argument `<id 7000>` stands for the ID of that node.
 //!
-//! `parse(print(step)) == step` holds for any bytes in the arguments. A line that changes nothing,
-//! but has an answer to print, is an [`Ask`]; a [`Line`] is either.
-//!
-//! This file has the types; `prompt` reads a line up to its prompt, `verbs` has the rows of what
-//! may follow `$`, `scan` reads words, `ids` knows `<id 7000>`,
-//! `pasted` what was copied from a terminal, `print` writes the text.
+//! `parse(print(step)) == step` holds for any bytes in the arguments. A read-only line that prints
+//! a result is an [`Ask`]; a [`Line`] is a step or a query.
 
 mod ids;
 mod pasted;
@@ -34,76 +30,78 @@ use crate::words::Span;
 use super::condition::Condition;
 pub use verbs::{MESSAGE_KINDS, VERBS, Verb};
 
-/// What one asks of the world.
+/// An action on the world: a client command, a fault, a configuration change, or the passing of
+/// time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// A client sends a command, and time runs until the reply is there (at most a second).
-    /// Of the arguments, those in `ids` stand for the id of a node: see [`Step::with_ids`].
+    /// A client sends a command, and time runs until the reply arrives (by default at most a
+    /// second). The arguments indexed in `ids` stand for node IDs: see [`Step::with_ids`].
     Command { client: ClientName, args: Vec<Bytes>, ids: BTreeMap<usize, Port> },
-    /// A new client comes to be.
+    /// Creates a named client whose seed node is `via`.
     Client { name: Name, kind: ClientKind, via: Port },
-    /// The process ends at once, unsaved: connections to it are refused.
+    /// Kills the process without saving; connections to it are refused.
     Kill(Port),
-    /// The machine ends: silence.
+    /// Crashes the machine; it stops responding altogether.
     Crash(Port),
-    /// A killed or crashed node is started again.
+    /// Restarts a killed or crashed node.
     Restart { node: Port, data: Data },
-    /// The process stands still; its connections stay open (SIGSTOP).
+    /// Pauses the process (SIGSTOP); its connections stay open.
     Pause(Port),
-    /// The process goes on (SIGCONT).
+    /// Resumes a paused process (SIGCONT).
     Resume(Port),
-    /// What is sent between two of them does not arrive.
+    /// Cuts the network path between two parties.
     Cut { from: Party, to: Party, way: Way },
-    /// Cuts, partitions and slow links end: all of them, or those between two.
+    /// Ends cuts, partitions and slow links: all of them, or those between two parties.
     Heal(Option<(Party, Party)>),
-    /// Only nodes of one group hear each other; those that are not named form a group of their own.
+    /// Partitions the nodes into groups; the unlisted nodes form one more group.
     Partition(Vec<Vec<Port>>),
-    /// What is sent takes this long from now on.
+    /// Sets the latency and jitter of a network path.
     Slow { from: Party, to: Party, way: Way, latency: Span, jitter: Span },
-    /// Bus messages of one kind are lost, singly; everything else arrives.
+    /// Drops individual messages of one kind on a path; all other traffic arrives.
     Drop { kind: MessageKind, from: Port, to: Port, way: Way },
-    /// No kind of message is dropped any more.
+    /// Removes all message filters.
     Undrop,
-    /// The node's next random draw of this kind has this value.
+    /// Forces the value of the node's next random sample of this kind.
     Roll { node: Port, what: Draw, value: Span },
-    /// The node's clock jumps.
+    /// Shifts the node's clock.
     Clock { node: Port, offset: Offset },
-    /// A new, empty node in cluster mode that knows nobody.
+    /// Starts a new, empty node in cluster mode that knows no other node.
     AddNode(Port),
-    /// Clients write and read `keys` keys at this rate.
+    /// Starts or changes the workload, which writes and reads `keys` keys at this rate.
     Workload { rate_per_second: u32, keys: u32 },
-    /// The workload stops.
+    /// Stops the workload.
     WorkloadOff,
-    /// A setting of one node is changed.
+    /// Changes one setting of a node.
     Config { node: Port, name: Setting, value: Bytes },
-    /// Time passes.
+    /// Runs the simulation for this duration.
     Run(Span),
-    /// Time passes until the condition holds, at most `within`.
+    /// Runs the simulation until the condition holds, for at most `within`.
     RunUntil { condition: Condition, within: Span },
 }
 
 impl Step {
-    /// How long `run until` waits when the line does not say.
+    /// The default timeout of `run until`.
     pub const WITHIN_DEFAULT: Span = Span::from_secs(60);
-    /// How long one line may let time pass: longer runs take several lines.
+    /// The maximum duration of one `run` line; longer runs take several lines.
     pub const RUN_MAX: Span = Span::from_secs(3_600);
-    /// How many commands a second a workload sends at most, and on how many keys.
+    /// The maximum rate of a workload, in commands per second.
     pub const WORKLOAD_RATE_MAX: u32 = 10_000;
+    /// The maximum number of keys of a workload.
     pub const WORKLOAD_KEYS_MAX: u32 = 100_000;
-    /// How many keys a workload uses when the line does not say.
+    /// The default number of keys of a workload.
     pub const WORKLOAD_KEYS_DEFAULT: u32 = 100;
 
-    /// A command whose arguments are what they say.
+    /// Creates a command step with literal arguments only.
     pub fn command(client: ClientName, args: Vec<Bytes>) -> Step {
         Step::Command { client, args, ids: BTreeMap::default() }
     }
 
-    /// Whether it does nothing but let time pass.
+    /// Returns whether the step only advances time (`run`, `run until`).
     pub fn only_waits(&self) -> bool {
         matches!(self, Step::Run(_) | Step::RunUntil { .. })
     }
 
-    /// How long it lets time pass at most, if that is its purpose.
+    /// The maximum duration of a `run` or `run until` step; zero for all other steps.
     pub fn time_max(&self) -> Span {
         match self {
             Step::Run(span) | Step::RunUntil { within: span, .. } => *span,
@@ -112,49 +110,51 @@ impl Step {
     }
 }
 
-/// A question about the world: it changes nothing and lets no time pass.
+/// A read-only query of the world; it does not advance time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Ask {
-    /// What happened (at a node), the last so many events.
+    /// The `last` most recent events, of one node or of all.
     Events { node: Option<Port>, last: u32 },
     /// The chain of causes behind a node's last change of role or state.
     Why(Port),
-    /// What each node (or one) believes of the others.
+    /// The cluster view of one node or of every node.
     Beliefs(Option<Port>),
-    /// The ledger of acknowledged writes: kept and lost.
+    /// The ledger of acknowledged writes, kept and lost.
     Writes,
-    /// What has happened although it must never happen.
+    /// The invariant violations so far.
     Invariants,
     /// The digest of the run so far.
     Digest,
-    /// The file in which the node keeps its table.
+    /// The node's nodes.conf.
     NodesConf(Port),
-    /// What the node has noticed.
+    /// The facts that the node has recorded.
     Facts(Port),
-    /// What a real server would have written to its log.
+    /// The lines that a real server would have logged.
     Log(Port),
 }
 
 impl Ask {
-    /// How many events are shown when the line does not say.
+    /// The default number of events shown by `$ events`.
     pub const EVENTS_DEFAULT: u32 = 20;
 }
 
-/// A line of a script: something to do, or something to ask.
+/// A parsed line of a script: a step or a query.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Line {
+    /// An action on the world.
     Step(Step),
+    /// A read-only query.
     Ask(Ask),
 }
 
-/// Who sends a command.
+/// The client that sends a command, as identified by the prompt.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ClientName {
-    /// `redis-cli -c`, the one behind the bare prompt.
+    /// The `redis-cli -c` client of the bare `>` prompt.
     Cli,
-    /// A plain client of this node.
+    /// The plain client of this node.
     Node(Port),
-    /// A client that a step has made.
+    /// A client created by `$ client`.
     Named(Name),
 }
 
@@ -164,6 +164,7 @@ pub enum ClientName {
 pub struct Name(String);
 
 impl Name {
+    /// Validates a client name; `None` if it is malformed or reserved.
     pub fn parse(text: &str) -> Option<Name> {
         let is_name = text.starts_with(|c: char| c.is_ascii_alphabetic())
             && text.len() <= 32
@@ -172,6 +173,7 @@ impl Name {
         is_name.then(|| Name(text.to_owned()))
     }
 
+    /// The name as a string slice.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -186,6 +188,7 @@ fn is_name_byte(byte: u8) -> bool {
 pub struct Setting(String);
 
 impl Setting {
+    /// Validates a setting name, which must start with a letter and have at most 64 bytes.
     pub fn parse(text: &str) -> Option<Setting> {
         let is_setting_byte =
             |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
@@ -195,12 +198,13 @@ impl Setting {
         is_setting.then(|| Setting(text.to_owned()))
     }
 
+    /// The name as a string slice.
     pub fn as_str(&self) -> &str {
         &self.0
     }
 }
 
-/// A node, named by the port on which it serves clients. Its bus port lies 10,000 above.
+/// A node's client port, which serves as its name. The bus port is 10,000 higher.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "u16", into = "u16")]
 pub struct Port(u16);
@@ -209,6 +213,7 @@ impl Port {
     /// The highest port that leaves room for the bus port.
     pub const MAX: u16 = 55_535;
 
+    /// Creates a port; `None` unless it is between 1 and `Port::MAX`.
     pub const fn new(number: u16) -> Option<Port> {
         match number {
             1..=Port::MAX => Some(Port(number)),
@@ -216,11 +221,12 @@ impl Port {
         }
     }
 
+    /// The port number.
     pub const fn number(self) -> u16 {
         self.0
     }
 
-    /// Reads a port in its one spelling: digits, no sign, no leading zeros.
+    /// Parses a port in canonical form: digits only, without a sign or leading zeros.
     pub fn parse(text: &str) -> Option<Port> {
         Port::new(u16::try_from(scan::whole_number(text)?).ok()?)
     }
@@ -240,17 +246,20 @@ impl TryFrom<u16> for Port {
     }
 }
 
-/// One end of a path: a node, or the programs outside of the simulation.
+/// One end of a network path: a node, or the external clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Party {
+    /// The node with this port.
     Node(Port),
+    /// All external clients.
     Outside,
 }
 
 impl Party {
-    /// The name of all programs outside.
+    /// The name of the external clients in steps.
     pub const OUTSIDE: &str = "outside";
 
+    /// Returns the node's port; `None` for the external clients.
     pub const fn node(self) -> Option<Port> {
         match self {
             Party::Node(port) => Some(port),
@@ -265,78 +274,92 @@ impl From<Port> for Party {
     }
 }
 
-/// How a client treats a redirect.
+/// The kind of a simulated client, which determines how it handles redirects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum ClientKind {
-    /// Shows it as an error.
+    /// Shows a redirect as an error.
     Plain,
-    /// Follows it, and stays there.
+    /// Follows a redirect and stays at the new node, like `redis-cli -c`.
     Follow,
-    /// Follows it, and remembers which node serves the slot.
+    /// Follows a redirect and updates its slot cache, like a cluster client library.
     Aware,
 }
 
-/// What a node finds on its disk when it starts again.
+/// The state of a node's disk when it restarts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Data {
-    /// All that it had saved.
+    /// Everything that it had saved.
     Keep,
-    /// Its nodes.conf, but no keys.
+    /// Its nodes.conf, but no data.
     Empty,
-    /// Neither its nodes.conf nor keys: it starts as a stranger.
+    /// Neither nodes.conf nor data: it starts with a new node ID.
     LostConfig,
-    /// A nodes.conf that ends in the middle of a line: it does not start.
+    /// A nodes.conf truncated in mid-line: it fails to start.
     TornConfig,
 }
 
-/// Which way between two nodes.
+/// The directions of a path that a step affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Way {
+    /// Only from the first party to the second (`->`).
     OneWay,
+    /// Both directions (`<->`).
     BothWays,
 }
 
-/// The kinds of message that may be dropped by kind.
+/// The message types that `$ drop` can filter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum MessageKind {
+    /// The bus message PING.
     Ping,
+    /// The bus message PONG.
     Pong,
+    /// The bus message MEET.
     Meet,
+    /// The bus message FAIL.
     Fail,
+    /// The bus message UPDATE.
     Update,
+    /// The bus message FAILOVER_AUTH_REQUEST: a request for a vote.
     AuthReq,
+    /// The bus message FAILOVER_AUTH_ACK: a vote.
     AuthAck,
+    /// The bus message MFSTART, which starts a manual failover.
     MfStart,
+    /// The bus message PUBLISH.
     Publish,
+    /// The bus message PUBLISHSHARD.
     PublishShard,
-    /// What a master sends to its replica.
+    /// Replication traffic.
     Replication,
 }
 
-/// The random draws that a step may force.
+/// The random samples whose value `$ roll` can force.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Draw {
-    /// How long a replica waits between FAIL and its request for votes, rank included.
+    /// A replica's delay between FAIL and its request for votes, excluding the part for its rank.
     ElectionDelay,
 }
 
-/// How far a clock jumps, forwards or backwards, in microseconds.
+/// A signed shift of a clock, in microseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Offset(i64);
 
 impl Offset {
+    /// Creates an offset; a negative value sets the clock back.
     pub const fn from_micros(micros: i64) -> Offset {
         Offset(micros)
     }
 
+    /// The offset in microseconds.
     pub const fn micros(self) -> i64 {
         self.0
     }
 }
 
 impl Line {
-    /// The nodes that the line names.
+    /// Returns the ports of the nodes that the line names.
     pub fn ports(&self) -> Vec<Port> {
         match self {
             Line::Step(step) => step.ports(),
@@ -352,7 +375,7 @@ impl Line {
 }
 
 impl Step {
-    /// The nodes that the step names.
+    /// Returns the ports of the nodes that the step names.
     pub fn ports(&self) -> Vec<Port> {
         match self {
             Step::Command { client, ids, .. } => {

@@ -1,15 +1,14 @@
-//! Lines that were copied from a terminal.
+//! Handling of lines pasted from a terminal.
 //!
-//! The problem: `redis-cli` shows another prompt than ours, and a call of `redis-cli` itself is a
-//! line of the shell. The idea: its prompt, `127.0.0.1:7000>`, is read as `7000>`; a call of the
-//! program cannot be a step, so we say how it is written as one.
+//! The prompt of `redis-cli`, `127.0.0.1:7000>`, is accepted as `7000>`. A shell invocation of
+//! `redis-cli` cannot be a step, so the error shows the equivalent step.
 //!
-//! The prompt (Redis 7.0, `redis-cli.c: cliRefreshPrompt`): in older versions the word `redis`, the
-//! address, the number of the database in brackets, and the state of the connection in parentheses.
+//! The prompt (Redis 7.0, `redis-cli.c: cliRefreshPrompt`) consists of the word `redis` in older
+//! versions, the address, the database number in brackets, and the connection state in parentheses.
 
 use crate::words::{TextError, quote_arg, split_args};
 
-/// The port in the prompt of `redis-cli`, and the byte after its `>`.
+/// Parses a `redis-cli` prompt. Returns its port and the byte offset after the `>`.
 pub(super) fn prompt(text: &str) -> Option<(&str, usize)> {
     let at = text.strip_prefix("redis ").unwrap_or(text);
     let host = match at.strip_prefix('[') {
@@ -23,18 +22,18 @@ pub(super) fn prompt(text: &str) -> Option<(&str, usize)> {
     (is_apart(rest) && !port.is_empty()).then_some((port, text.len() - rest.len()))
 }
 
-/// Whether a word ends before this text.
+/// Returns whether `rest` is empty or starts with whitespace.
 pub(super) fn is_apart(rest: &str) -> bool {
     rest.chars().next().is_none_or(char::is_whitespace)
 }
 
-/// What follows a part in brackets, if there is one.
+/// Skips a leading bracketed part, if there is one.
 fn within(text: &str, open: char, close: char) -> &str {
     let inner = text.strip_prefix(open).and_then(|inner| inner.split_once(close));
     inner.map_or(text, |(_, rest)| rest)
 }
 
-/// The mistake in a line that has the colours of a terminal in it, as codes that nobody sees.
+/// Returns an error if the line contains invisible ANSI colour codes.
 pub(in crate::world) fn colours(text: &str) -> Option<TextError> {
     let before = text.find('\u{1b}')?;
     let message = "this line has colours of a terminal in it, which are not visible here";
@@ -42,7 +41,7 @@ pub(in crate::world) fn colours(text: &str) -> Option<TextError> {
     Some(TextError::new(column, 1, message, "delete the line and type it again"))
 }
 
-/// The mistake in a line that calls `redis-cli`, if it does.
+/// Returns an error if the line is a shell invocation of `redis-cli`.
 pub(in crate::world) fn redis_cli(text: &str) -> Option<TextError> {
     const NAME: &str = "redis-cli";
     let at = text.find(NAME)?;
@@ -54,7 +53,7 @@ pub(in crate::world) fn redis_cli(text: &str) -> Option<TextError> {
     })
 }
 
-/// How to write a call of `redis-cli` as a step.
+/// Returns a hint with the step equivalent to these `redis-cli` arguments.
 fn as_step(arguments: &str) -> String {
     let args = split_args(arguments).unwrap_or_default();
     let mut args = args.iter().map(|arg| String::from_utf8_lossy(arg)).peekable();

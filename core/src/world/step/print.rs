@@ -1,4 +1,4 @@
-//! The text of a step: exactly one spelling each, which the parser reads back.
+//! Formatting of steps and queries. Each has one canonical form, which the parser accepts.
 
 use std::fmt;
 use std::str::FromStr;
@@ -20,7 +20,7 @@ impl fmt::Display for Step {
     }
 }
 
-/// A step in ASCII, as saved runs contain it.
+/// Displays a step in ASCII, as in saved runs.
 struct Escaped<'a>(&'a Step);
 
 impl fmt::Display for Escaped<'_> {
@@ -82,13 +82,13 @@ impl Step {
         }
     }
 
-    /// The line of a saved run: every byte outside ASCII is escaped.
+    /// Formats the step for a saved run, escaping every non-ASCII byte.
     pub(crate) fn escaped(&self) -> impl fmt::Display {
         Escaped(self)
     }
 
-    /// The text that counts in the digest of a run: as saved, but without regard to `<id 7000>`,
-    /// which the first release did not know.
+    /// Returns the text that enters the run digest: the saved form, but without the quoting for
+    /// `<id 7000>`, which the first release lacked.
     pub fn recorded(&self) -> String {
         match self {
             Step::Command { client, args, .. }
@@ -196,7 +196,7 @@ impl fmt::Display for Offset {
     }
 }
 
-/// Prints a value by the row that the parser reads it with.
+/// Implements `Display` from the keyword table that the parser uses.
 macro_rules! print_by_row {
     ($($kind:ty: $rows:ident),*) => {$(
         impl fmt::Display for $kind {
@@ -210,7 +210,7 @@ macro_rules! print_by_row {
 
 print_by_row!(ClientKind: CLIENT_KINDS, MessageKind: MESSAGE_KINDS, Draw: DRAWS, Way: WAYS);
 
-/// Reads and prints through the text form, in serde as everywhere.
+/// Implements `FromStr`, `Serialize` and `Deserialize` through the text form.
 macro_rules! text_form {
     ($($kind:ty: $parse:expr),*) => {$(
         impl FromStr for $kind {

@@ -1,4 +1,4 @@
-//! Reading a line: its prompt says who acts.
+//! Parsing of a line's prompt, which identifies the actor.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -8,17 +8,17 @@ use crate::words::{TextError, Typed, narrowed, split_args};
 use super::ids::{self, ArgsWithIds};
 use super::{Ask, ClientName, Line, Name, Port, Step, is_name_byte, pasted, verbs};
 
-/// Reads the arguments of a command.
+/// A function that splits a command line into arguments.
 type Split = fn(&str) -> Result<ArgsWithIds, TextError>;
 
 impl Line {
-    /// Reads a line with its prompt.
+    /// Parses a line that starts with a prompt.
     pub fn parse(text: &str) -> Result<Line, TextError> {
         Line::parse_with(text, ids::split)
     }
 
-    /// Reads a line of a run that was recorded: the ids are in it already, and `<id 7000>` is two
-    /// words, as it was in the first release.
+    /// Parses a line of a saved run. IDs are already substituted, and `<id 7000>` is two arguments,
+    /// as in the first release.
     pub fn parse_recorded(text: &str) -> Result<Line, TextError> {
         Line::parse_with(text, |text| Ok((split_args(text)?, BTreeMap::default())))
     }
@@ -36,7 +36,7 @@ impl Line {
         }
     }
 
-    /// Reads a line whose `$ ` may be left out, as after `counter:` or at the prompt of a shell.
+    /// Parses a line whose `$ ` may be omitted, as after `counter:` or in the interactive shell.
     pub fn parse_bare(text: &str) -> Result<Line, TextError> {
         if Line::has_prompt(text) {
             return Line::parse(text);
@@ -47,17 +47,18 @@ impl Line {
         }
     }
 
-    /// Whether the prompt of a line is that of `redis-cli`, as in `127.0.0.1:7000> GET k`.
+    /// Returns whether the line has a `redis-cli` prompt, as in `127.0.0.1:7000> GET k`.
     pub fn is_of_redis_cli(text: &str) -> bool {
         prompt_end(text).is_none() && pasted::prompt(text).is_some()
     }
 
-    /// The mistake in a line that calls `redis-cli`, as in a shell; it says how to write the step.
+    /// Returns an error if the line is a shell invocation of `redis-cli`; its help shows the
+    /// equivalent step.
     pub fn call_of_redis_cli(text: &str) -> Option<TextError> {
         pasted::redis_cli(text)
     }
 
-    /// Whether a line of a transcript is a step: whether it opens with a prompt.
+    /// Returns whether a transcript line starts with a prompt, and so is input rather than output.
     pub fn has_prompt(text: &str) -> bool {
         let text = &*with_ascii_prompt(text);
         prompt_end(text).is_some() || pasted::prompt(text).is_some()
@@ -65,12 +66,12 @@ impl Line {
 }
 
 impl Step {
-    /// Reads a line that must be a step.
+    /// Parses a line as a step; a query is an error.
     pub fn parse(text: &str) -> Result<Step, TextError> {
         only_step(Line::parse(text)?, text)
     }
 
-    /// Reads a step of a run that was recorded: see [`Line::parse_recorded`].
+    /// Parses a step of a saved run: see [`Line::parse_recorded`].
     pub fn parse_recorded(text: &str) -> Result<Step, TextError> {
         only_step(Line::parse_recorded(text)?, text)
     }
@@ -89,7 +90,7 @@ fn only_step(line: Line, text: &str) -> Result<Step, TextError> {
 }
 
 impl Ask {
-    /// Reads a line that must be a question about the world.
+    /// Parses a line as a query; a step is an error.
     pub fn parse(text: &str) -> Result<Ask, TextError> {
         match Line::parse(text)? {
             Line::Ask(ask) => Ok(ask),
@@ -101,7 +102,8 @@ impl Ask {
     }
 }
 
-/// A line without invisible characters before its prompt, and with `7000＞` or `＄` in ASCII.
+/// Strips invisible characters before the prompt, and converts a full-width `7000＞` or `＄` to
+/// ASCII.
 fn with_ascii_prompt(text: &str) -> Cow<'_, str> {
     let text = Typed::visible(text);
     let (word, rest) = text.split_at(text.find(char::is_whitespace).unwrap_or(text.len()));
@@ -111,12 +113,13 @@ fn with_ascii_prompt(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// Full-width forms are read as ASCII only if the line is wrong with them: a value may have them.
+/// Parses the text after `$`. Full-width characters are converted to ASCII only if parsing fails,
+/// since a value may contain them.
 fn parse_verb(text: &str) -> Result<Line, TextError> {
     verbs::parse(text).or_else(|_| verbs::parse(&narrowed(text)))
 }
 
-/// The client that speaks in a line, or the person, and the byte at which the rest begins.
+/// Parses the prompt. Returns the client (`None` for `$`) and the byte offset of the rest.
 fn speaker(text: &str) -> Result<(Option<ClientName>, usize), TextError> {
     let (speaker, end) = match (prompt_end(text), pasted::prompt(text)) {
         (Some(end), _) => (text[..end].strip_suffix('>'), end),
@@ -136,7 +139,7 @@ fn speaker(text: &str) -> Result<(Option<ClientName>, usize), TextError> {
     Ok((Some(client), end))
 }
 
-/// The byte after `$` or `NAME>`, if that is followed by a space or the end.
+/// Returns the byte offset after `$` or `NAME>`, if whitespace or the end follows.
 fn prompt_end(text: &str) -> Option<usize> {
     let bytes = text.as_bytes();
     let end = match bytes.first()? {
@@ -149,7 +152,7 @@ fn prompt_end(text: &str) -> Option<usize> {
 }
 
 impl ClientName {
-    /// Reads what stands before the `>` of a prompt.
+    /// Parses the text before the `>` of a prompt.
     pub fn parse(text: &str) -> Option<ClientName> {
         match text {
             "" | "cli" => Some(ClientName::Cli),
@@ -171,7 +174,7 @@ fn parse_command(client: ClientName, text: &str, split: Split) -> Result<Line, T
     Ok(Line::Step(Step::Command { client, args, ids }))
 }
 
-/// Reads what follows a prompt, as it was typed. A mistake has its place in the whole line.
+/// Normalises and parses the text after a prompt, mapping error columns back to the original line.
 fn read_rest(
     text: &str,
     from: usize,

@@ -1,16 +1,16 @@
-//! Reading the words of a line from left to right.
+//! A left-to-right scanner over the words of a line.
 
 use crate::words::{ParseSpanError, QuoteError, Span, TextError, Word, nearest, split_words};
 
 use super::{Party, Port};
 
-/// The words of a line, and how far they are read.
+/// A cursor over the words of a line.
 pub(in crate::world) struct Scan {
     words: Vec<Word>,
     next: usize,
-    /// The column just after the last word, where a missing word is pointed at.
+    /// The column after the last word, used for errors about a missing word.
     end_column: usize,
-    /// How the whole line should look, said when it does not.
+    /// The usage text shown in errors.
     usage: String,
 }
 
@@ -21,12 +21,12 @@ impl Scan {
         Ok(Scan { words, next: 0, end_column, usage: usage.into() })
     }
 
-    /// From here on, mistakes are answered with this usage.
+    /// Sets the usage text for subsequent errors.
     pub fn use_usage(&mut self, usage: impl Into<String>) {
         self.usage = usage.into();
     }
 
-    /// The next word as text, if there is one; bytes that are no text stay recognisably wrong.
+    /// Returns the next word without consuming it; invalid UTF-8 becomes U+FFFD.
     pub fn peek(&self) -> Option<String> {
         let word = self.words.get(self.next)?;
         Some(String::from_utf8_lossy(&word.bytes).into_owned())
@@ -36,7 +36,7 @@ impl Scan {
         self.next >= self.words.len()
     }
 
-    /// The next word, which must be there.
+    /// Consumes the next word; `what` names it in the error if it is missing.
     pub fn word(&mut self, what: &str) -> Result<Word, TextError> {
         let word = self.words.get(self.next).cloned();
         let word = word.ok_or_else(|| self.missing(&format!("the {what}")))?;
@@ -44,20 +44,20 @@ impl Scan {
         Ok(word)
     }
 
-    /// The next word as text, which must be there.
+    /// Consumes the next word as UTF-8 text; `what` names it in errors.
     pub fn text(&mut self, what: &str) -> Result<String, TextError> {
         let word = self.word(what)?;
         String::from_utf8(word.bytes.to_vec()).map_err(|_| self.wrong_last(&format!("no {what}")))
     }
 
-    /// Reads the next word if it is this one.
+    /// Consumes the next word if it equals `expected`, and returns whether it did.
     pub fn eat(&mut self, expected: &str) -> bool {
         let is_it = self.peek().as_deref() == Some(expected);
         self.next += usize::from(is_it);
         is_it
     }
 
-    /// Reads what follows this word, if the word is there.
+    /// Parses an optional clause: if the next word is `expected`, consumes it and calls `read`.
     pub fn after<T>(
         &mut self,
         expected: &str,
@@ -66,12 +66,12 @@ impl Scan {
         self.eat(expected).then(|| read(self)).transpose()
     }
 
-    /// Reads a word that must be this one.
+    /// Consumes the keyword `expected`, or fails.
     pub fn keyword(&mut self, expected: &str) -> Result<(), TextError> {
         if self.eat(expected) { Ok(()) } else { Err(self.wrong_next(&format!("`{expected}`"))) }
     }
 
-    /// A word that is almost this one is taken for a slip of the pen.
+    /// Fails with a suggestion if the next word looks like a typo of `expected`.
     pub fn near_keyword(&self, expected: &str) -> Result<(), TextError> {
         match self.peek() {
             Some(found) if nearest(&found, [expected]).is_some() => {
@@ -83,7 +83,7 @@ impl Scan {
         }
     }
 
-    /// A node's name: the port on which it serves clients.
+    /// Parses a node's port.
     pub fn port(&mut self) -> Result<Port, TextError> {
         let found = self.text("node")?;
         Port::parse(&found).ok_or_else(|| {
@@ -92,12 +92,12 @@ impl Scan {
         })
     }
 
-    /// A node, or `outside`.
+    /// Parses a node's port or `outside`.
     pub fn party(&mut self) -> Result<Party, TextError> {
         if self.eat(Party::OUTSIDE) { Ok(Party::Outside) } else { self.port().map(Party::Node) }
     }
 
-    /// A duration.
+    /// Parses a duration.
     pub fn span(&mut self) -> Result<Span, TextError> {
         let found = self.text("duration")?;
         found.parse().map_err(|error: ParseSpanError| {
@@ -105,7 +105,7 @@ impl Scan {
         })
     }
 
-    /// A whole number above zero.
+    /// Parses a positive integer.
     pub fn count(&mut self, what: &str) -> Result<u32, TextError> {
         let found = self.text(what)?;
         let number = whole_number(&found).filter(|&number| number > 0);
@@ -115,7 +115,7 @@ impl Scan {
         })
     }
 
-    /// One of a closed list of words.
+    /// Parses one of the keywords in `rows` and returns its value.
     pub fn choice<T: Copy>(&mut self, what: &str, rows: &[(&str, T)]) -> Result<T, TextError> {
         let found = self.text(what)?;
         if let Some((_, value)) = rows.iter().find(|(name, _)| *name == found) {
@@ -129,7 +129,7 @@ impl Scan {
         Err(self.at_last(format!("`{found}` is not a valid {what}"), help))
     }
 
-    /// Nothing may be left.
+    /// Fails if any words remain.
     pub fn finish(&mut self) -> Result<(), TextError> {
         let Some(next) = self.peek() else { return Ok(()) };
         let error = self.wrong_next("the end of the line");
@@ -140,7 +140,7 @@ impl Scan {
         Err(TextError { message, help: "write each on a line of its own".to_owned(), ..error })
     }
 
-    /// The word read last is wrong.
+    /// Returns an error located at the last word consumed.
     pub fn at_last(&self, message: impl Into<String>, help: impl Into<String>) -> TextError {
         let (column, length) = self.place(self.next.saturating_sub(1));
         TextError::new(column, length, message, help)
@@ -150,7 +150,7 @@ impl Scan {
         self.at_last(message, self.usage_help())
     }
 
-    /// The next word is not what is expected here, or is missing.
+    /// Returns an error for an unexpected or missing next word.
     pub fn wrong_next(&self, expected: &str) -> TextError {
         let Some(found) = self.peek() else {
             return self.missing(expected);
@@ -177,7 +177,7 @@ impl Scan {
     }
 }
 
-/// Digits only, without a sign or leading zeros, so that each number has one spelling.
+/// Parses an integer in canonical form: digits only, without a sign or leading zeros.
 pub(in crate::world) fn whole_number(text: &str) -> Option<u32> {
     let is_plain = text.bytes().all(|byte| byte.is_ascii_digit());
     let is_short = text == "0" || !text.starts_with('0');

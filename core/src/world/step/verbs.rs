@@ -1,8 +1,7 @@
-//! The verbs behind the `$` prompt: one row each.
+//! The table of verbs that follow the `$` prompt, and their parsers.
 //!
-//! A row has the verb, its usage, an example in the spelling that is printed, one sentence for the
-//! help, and the function that reads what follows. Completion, help and the documents read the same
-//! rows.
+//! Each entry has the verb, its usage, a canonical example, a sentence of help, and the parser for
+//! its arguments. Completion, help and the documentation all use this table.
 
 use std::fmt::Display;
 
@@ -12,14 +11,16 @@ use super::scan::{Scan, whole_number};
 use super::{Ask, ClientKind, Data, Draw, Line, MessageKind, Name, Offset, Port, Setting, Step};
 use super::{Condition, Way};
 
-/// One verb of the grammar.
+/// One verb of the step grammar.
 #[derive(Clone, Copy, Debug)]
 pub struct Verb {
+    /// The keyword that follows `$`.
     pub name: &'static str,
-    /// The whole line: capitals stand for values, brackets for what may be left out.
+    /// The syntax of the line: capitals are values, and brackets mark optional parts.
     pub usage: &'static str,
-    /// A line that is read and printed as it stands.
+    /// An example that parses and prints back unchanged.
     pub example: &'static str,
+    /// A one-line description for the help.
     pub about: &'static str,
     read: fn(&mut Scan) -> Result<Line, TextError>,
 }
@@ -30,7 +31,7 @@ macro_rules! verbs {
     };
 }
 
-/// All verbs, in the order of the help.
+/// All verbs, in help order.
 #[rustfmt::skip]
 pub const VERBS: &[Verb] = verbs![
     "run", "$ run SPAN | until CONDITION [within SPAN]", "$ run until 7004 is master",
@@ -95,7 +96,7 @@ pub const VERBS: &[Verb] = verbs![
 pub(super) const CLIENT_KINDS: &[(&str, ClientKind)] =
     &[("plain", ClientKind::Plain), ("follow", ClientKind::Follow), ("aware", ClientKind::Aware)];
 
-/// The kinds of message that `$ drop` knows, by their words.
+/// The message kinds that `$ drop` accepts, by keyword.
 pub const MESSAGE_KINDS: &[(&str, MessageKind)] = &[
     ("ping", MessageKind::Ping),
     ("pong", MessageKind::Pong),
@@ -114,7 +115,7 @@ pub(super) const DRAWS: &[(&str, Draw)] = &[("election-delay", Draw::ElectionDel
 
 pub(super) const WAYS: &[(&str, Way)] = &[("->", Way::OneWay), ("<->", Way::BothWays)];
 
-/// Reads what follows the `$`; columns count from there.
+/// Parses the text after `$`; error columns are relative to that text.
 pub(super) fn parse(text: &str) -> Result<Line, TextError> {
     let mut scan = Scan::new(text, "$ VERB ...")?;
     let found = scan.text("verb")?;
@@ -174,7 +175,7 @@ fn restart(scan: &mut Scan) -> Result<Line, TextError> {
     Ok(Line::Step(Step::Restart { node, data }))
 }
 
-/// `A -> B`, `A <-> B`, or `A B`, which means both ways.
+/// Parses `A -> B`, `A <-> B`, or `A B`, which means both directions.
 fn link<T: Copy + PartialEq + Display>(
     scan: &mut Scan,
     read: fn(&mut Scan) -> Result<T, TextError>,

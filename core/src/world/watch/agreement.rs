@@ -1,13 +1,12 @@
-//! Agreement: what a cluster comes back to when nothing disturbs it.
+//! The convergence check: an undisturbed cluster must reach agreement.
 //!
-//! The rule (Redis 7.0, `cluster.c`): every ping carries the sender's epochs, role and slots, and
-//! of two claims to a slot the one with the greater configuration epoch wins. So a minute after the
-//! last fault has healed, all nodes believe the same of every node: who is master, who replicates
-//! whom, which slots each master serves, and what the current epoch is; and nobody believes of a
-//! master a smaller configuration epoch than it states. A greater one may stay: a replica states
-//! its master's, and should it be promoted with the votes of an old election, and so with an older
-//! epoch (see `node::election`), those who heard the greater one never take it back. Marks of
-//! failure are no part of the agreement: they are opinions, and come and go.
+//! In Redis 7.0 (`cluster.c`), every ping carries the sender's epochs, role and slots, and of two
+//! claims to a slot the greater config epoch wins. So a minute after the last fault has healed, all
+//! nodes agree on roles, replication topology, slot ownership and the current epoch, and no node
+//! has a smaller config epoch for a master than that master announces. A greater one may persist: a
+//! replica announces its master's epoch, and if it is then promoted with the votes of an old
+//! election, and so with an older epoch, nodes that saw the greater one never lower it. Failure
+//! flags are excluded, because they are local and transient.
 
 use std::fmt;
 
@@ -16,16 +15,21 @@ use serde::{Deserialize, Serialize};
 use crate::node::{Belief, Node, Opinion, Role};
 use crate::words::{ActorId, NodeId, SlotSet};
 
-/// All that one running node believes.
+/// One running node's view of the cluster.
 #[derive(Clone, Debug)]
 pub struct Beliefs<'a> {
+    /// The actor of the observing node.
     pub node: ActorId,
+    /// The ID of the observing node.
     pub id: NodeId,
+    /// The observing node's current epoch.
     pub current_epoch: u64,
+    /// Its view of every known node, including itself.
     pub of: Vec<Belief<'a>>,
 }
 
 impl Beliefs<'_> {
+    /// Collects a node's view.
     pub fn of(actor: ActorId, node: &Node) -> Beliefs<'_> {
         Beliefs {
             node: actor,
@@ -36,30 +40,35 @@ impl Beliefs<'_> {
     }
 }
 
-/// Two nodes that believe different things.
+/// A difference between the views of two nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Disagreement {
+    /// The first of the two nodes.
     pub one: ActorId,
+    /// The second of the two nodes.
     pub other: ActorId,
+    /// The subject on which they differ.
     pub about: Matter,
 }
 
-/// About what they disagree.
+/// The subject of a disagreement between two nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Matter {
+    /// The current epoch.
     CurrentEpoch,
     /// Only one of the two knows this node.
     Membership(NodeId),
-    /// Whether this node is a master, or whose replica it is.
+    /// The role of this node, or which master it replicates.
     Role(NodeId),
-    /// The configuration epoch of this master, which states a greater one.
+    /// The config epoch of this master, which announces a greater one than the other node has for
+    /// it.
     ConfigEpoch(NodeId),
     /// The slots of this master.
     Slots(NodeId),
 }
 
-/// Whether all running nodes believe the same, but for the owners of some slots; if not, the first
-/// two that do not.
+/// Checks that all views agree, ignoring the ownership of the slots `but_for`. Returns the first
+/// disagreement.
 pub fn agreement<'a>(
     all: impl IntoIterator<Item = Beliefs<'a>>,
     but_for: &SlotSet,
@@ -84,7 +93,8 @@ pub fn agreement<'a>(
 }
 
 impl<'a> Beliefs<'a> {
-    /// What it believes of each node, by name; those in handshake have no name yet.
+    /// Returns the known nodes sorted by ID, excluding those in handshake, which have no real ID
+    /// yet.
     fn members(&self) -> Vec<&Belief<'a>> {
         let named = self.of.iter().filter(|belief| belief.opinion != Opinion::Handshake);
         let mut members: Vec<_> = named.collect();
@@ -96,7 +106,8 @@ impl<'a> Beliefs<'a> {
         self.of.iter().find(|belief| belief.id == id)
     }
 
-    /// Whether it believes of a master a smaller configuration epoch than that states.
+    /// Returns whether this view has a smaller config epoch for `master` than that master
+    /// announces.
     fn is_behind(&self, master: &Beliefs) -> bool {
         let stated = master.about(master.id).filter(|own| own.role == Role::Master);
         let believed = self.about(master.id);
@@ -117,13 +128,14 @@ impl<'a> Beliefs<'a> {
     }
 }
 
-/// The first node of these that is none of those.
+/// Returns the first node in `these` that is not in the sorted `those`.
 fn missing(these: &[&Belief], those: &[&Belief]) -> Option<NodeId> {
     let has = |id| those.binary_search_by_key(&id, |belief| belief.id).is_ok();
     these.iter().map(|belief| belief.id).find(|&id| !has(id))
 }
 
-/// In what two nodes differ about a third. The epoch and the slots of a replica are its master's.
+/// Compares two views of the same node. Slots are compared only for a master, since a replica
+/// announces its master's.
 fn differs_about(mine: &Belief, theirs: &Belief, but_for: &SlotSet) -> Option<Matter> {
     if mine.role != theirs.role {
         return Some(Matter::Role(mine.id));
@@ -176,7 +188,7 @@ mod tests {
         }
     }
 
-    /// Two masters, and a replica 7002 of the first.
+    /// The view of a cluster of two masters, and a replica 7002 of the first.
     fn table(slots: &[SlotSet; 3]) -> Beliefs<'_> {
         let replica = Role::Replica { of: Some(id(7000)) };
         let of = vec![
@@ -187,7 +199,7 @@ mod tests {
         Beliefs { node: ActorId(0), id: id(7000), current_epoch: 3, of }
     }
 
-    /// What two nodes disagree about, of which the second believes all but one thing.
+    /// Returns the disagreement between two equal views after `change` is applied to the second.
     fn differs(change: impl FnOnce(&mut Beliefs<'_>)) -> Option<Matter> {
         let slots = [slots(0..100), slots(100..200), SlotSet::default()];
         let one = table(&slots);

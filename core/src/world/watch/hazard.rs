@@ -1,16 +1,15 @@
-//! Hazards: what Redis Cluster permits, and lessons teach.
+//! Hazards: anomalies that Redis Cluster permits and that the lessons teach.
 //!
-//! The problem: replication is asynchronous and an election needs no word from the old master, so a
-//! promise can be broken although every node keeps to the rules. None of this is an error of the
-//! simulator, and nobody inside of the cluster notices it. The idea: the world, which sees all
-//! nodes and the ledger of the workload, recognises each hazard by name at the moment in which it
-//! comes true and records it as an event.
+//! Replication is asynchronous and an election does not involve the old master, so a client's
+//! expectations can be violated although every node follows the protocol. This is not a simulator
+//! bug, and no node can detect it. The world sees all nodes and the workload's ledger, so it
+//! detects each hazard as it occurs and records it as an event.
 //!
-//! The rules behind them (Redis 7.0): a master answers before its replicas have the write
-//! (`networking.c: afterCommand, replicationFeedSlaves`); of two masters with one slot the greater
-//! config epoch wins, and the other one serves until it hears of that, or until it misses the
-//! majority for node-timeout (`cluster.c: clusterUpdateState`); a master that comes back empty is
-//! followed by its replicas (`replication.c`).
+//! The underlying rules (Redis 7.0): a master replies before its replicas have the write
+//! (`networking.c: afterCommand, replicationFeedSlaves`); of two masters that claim a slot the
+//! greater config epoch wins, and the other keeps serving until it learns of that or loses the
+//! majority for the node timeout (`cluster.c: clusterUpdateState`); a master that restarts empty is
+//! replicated by its replicas (`replication.c`).
 
 use bytes::Bytes;
 use imbl::{OrdMap, OrdSet};
@@ -26,14 +25,16 @@ use crate::world::ledger::Ledger;
 #[doc(hidden)]
 pub use crate::compat::replaced::Master;
 
-/// One hazard: its name, what it means, and how it is recognised.
+/// The definition of a hazard: its name, description and detector.
 pub struct Row {
+    /// The hazard's identifier, such as `write-lost`.
     pub name: &'static str,
+    /// A one-sentence description for users.
     pub sentence: &'static str,
     check: fn(&mut Hazards, &Scene) -> Vec<Hazard>,
 }
 
-/// All hazards.
+/// The definitions of all hazards.
 pub const HAZARDS: &[Row] = &[
     Row {
         name: "write-lost",
@@ -57,38 +58,41 @@ pub const HAZARDS: &[Row] = &[
     },
 ];
 
-/// A hazard that came true.
+/// An occurrence of a hazard.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Hazard {
+    /// An acknowledged write is no longer held by any node that may own its slot.
     WriteLost {
         key: KeyNumber,
         value: u64,
         acknowledged_by: Endpoint,
         acknowledged_at: Time,
-        /// What the owner has instead.
+        /// The value that the slot's owner has instead.
         found: Option<u64>,
         owner: NodeId,
         how: LostHow,
     },
-    /// `outdated` does not know that `owner` has the slot, and others, with a greater epoch.
+    /// Two masters serve the same `count` slots, of which `slot` is the lowest; `outdated` has not
+    /// learned of the greater epoch of `owner`.
     TwoMasters {
         slot: Slot,
         count: u16,
         outdated: NodeId,
         owner: NodeId,
     },
+    /// A workload read returned an older value than one acknowledged before it.
     StaleRead {
         by: Endpoint,
         key: KeyNumber,
         value: Option<u64>,
         acknowledged: u64,
     },
-    /// A replica answers with a value that its master has replaced.
+    /// A replica returned a value that its master has already replaced.
     StaleReplica {
         by: Endpoint,
         key: Box<str>,
     },
-    /// Programs are named by the value that each has given to the lock.
+    /// Two clients hold the same lock; each is identified by the value it stored.
     LockHeldTwice {
         key: Box<str>,
         first: Box<str>,
@@ -96,23 +100,23 @@ pub enum Hazard {
     },
 }
 
-/// What took a write away.
+/// The cause of a lost write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LostHow {
-    /// The new master had not received it.
+    /// The promoted replica had not received the write.
     Promotion,
-    /// A full resync replaced it.
+    /// A full resync overwrote the last copy.
     FullSync,
-    /// The master started again without it.
+    /// The master restarted without the write.
     Restart,
-    /// A master that was master no longer acknowledged it.
+    /// The write was acknowledged by a master that had already been superseded.
     OutdatedMaster,
-    /// The slot went to a node that did not have it.
+    /// The slot was assigned to a node that did not have the write.
     Given,
 }
 
 impl Hazard {
-    /// All the ways in which a hazard comes true.
+    /// The names of the hazard categories, with lost writes split by cause.
     pub const WAYS: [&str; 6] = [
         "write lost: failover",
         "write lost: minority",
@@ -122,10 +126,10 @@ impl Hazard {
         "lock held twice",
     ];
 
-    /// Which of [`Hazard::WAYS`] this is.
+    /// Returns this hazard's category in [`Hazard::WAYS`].
     pub fn way(&self) -> &'static str {
         let place = match self {
-            // In both cases the slot's new owner did not have it.
+            // In both cases the slot's new owner lacked the write.
             Hazard::WriteLost { how: LostHow::Promotion | LostHow::Given, .. } => 0,
             Hazard::WriteLost { how: LostHow::OutdatedMaster, .. } => 1,
             Hazard::WriteLost { how: LostHow::FullSync | LostHow::Restart, .. } => 2,
@@ -136,7 +140,7 @@ impl Hazard {
         Hazard::WAYS[place]
     }
 
-    /// The name of its row in [`HAZARDS`].
+    /// The name of the hazard's entry in [`HAZARDS`].
     pub fn name(&self) -> &'static str {
         match self {
             Hazard::WriteLost { .. } => "write-lost",
@@ -147,48 +151,53 @@ impl Hazard {
     }
 }
 
-/// A moment at which a hazard may come true, and all that there is to see then.
+/// The input of a hazard check: the trigger and the global state at that time.
 pub struct Scene<'a> {
+    /// The occurrence that triggered the check.
     pub moment: Moment,
+    /// The roles, slot claims and keyspaces of all nodes.
     pub members: &'a Members<'a>,
+    /// The workload's acknowledged writes.
     pub ledger: &'a Ledger,
 }
 
+/// An occurrence that triggers a hazard check.
 #[derive(Clone, Debug)]
 pub enum Moment {
-    /// A replica has become master.
+    /// A replica was promoted to master.
     Promoted(ActorId),
-    /// A replica has thrown away what it had, for what its master has.
+    /// A replica replaced its data in a full resync.
     Resynced,
-    /// A process has started again. Before that its node had these writes, and its copy counted.
+    /// A process restarted; `had` lists the acknowledged writes that it held as an owner candidate.
     Restarted { had: Vec<KeyNumber> },
-    /// This node was told whose the slot is.
+    /// The node `by` was told to assign the slot to a new owner.
     Given { slot: Slot, by: ActorId },
-    /// A node has deleted the keys of slots that went to others.
+    /// A node deleted the keys of slots that it had lost.
     Dropped,
-    /// `outdated` serves, and so does `owner`, which has taken slots from it.
+    /// `outdated` is still serving, and so is `owner`, which has taken slots from it.
     BothServe { outdated: ActorId, owner: ActorId },
-    /// The workload had this write acknowledged.
+    /// A workload write was acknowledged.
     Acknowledged { key: KeyNumber, value: u64, by: Endpoint },
-    /// The workload had this read answered.
+    /// A workload read was answered.
     Answered { key: KeyNumber, value: Option<u64>, acknowledged: Option<u64>, by: Endpoint },
-    /// A replica has answered from a copy that is behind.
+    /// A replica answered a read from a stale copy.
     ReadBehind { key: Bytes, by: Endpoint },
-    /// A program got a lock that another one still has.
+    /// A client acquired a lock that another client still holds.
     LockedAgain { key: Bytes, first: Bytes, second: Bytes },
 }
 
-/// The watch over all hazards. A clone shares the tables.
+/// The state of hazard detection. Clones share the maps.
 #[derive(Clone, Debug, Default)]
 pub struct Hazards {
-    /// The greatest value of each key that is known to be lost, so that no loss is told twice.
+    /// The greatest lost value of each key, so that no loss is reported twice.
     pub(in crate::world) lost: OrdMap<KeyNumber, u64>,
-    /// Keys whose newest write the owner of the slot does not have, while another heir does.
+    /// Keys whose newest write is missing at the slot's owner but present at another owner
+    /// candidate.
     pub(in crate::world) adrift: OrdSet<KeyNumber>,
 }
 
 impl Hazards {
-    /// The hazards that come true in this scene.
+    /// Runs all detectors and returns the hazards found.
     pub fn see(&mut self, scene: &Scene) -> Vec<Hazard> {
         let mut seen: Vec<Hazard> = Vec::new();
         HAZARDS.iter().for_each(|row| seen.extend((row.check)(self, scene)));
@@ -200,7 +209,7 @@ impl Hazards {
         seen
     }
 
-    /// The greatest lost value of each key that lost one.
+    /// Iterates over the keys that lost a write, each with its greatest lost value.
     pub fn lost(&self) -> impl Iterator<Item = (KeyNumber, u64)> {
         self.lost.iter().map(|(&key, &value)| (key, value))
     }
@@ -246,7 +255,8 @@ fn lock_held_twice(_: &mut Hazards, scene: &Scene) -> Vec<Hazard> {
     vec![Hazard::LockHeldTwice { key: text(key), first: text(first), second: text(second) }]
 }
 
-/// The lowest slot that both have, and how many both have.
+/// Returns the lowest slot and the size of the intersection of two slot sets; `None` if they are
+/// disjoint.
 pub fn overlap(one: &SlotSet, other: &SlotSet) -> Option<(Slot, u16)> {
     let pairs = one.words().iter().zip(other.words()).map(|(one, other)| one & other);
     let mut first = None;
@@ -278,7 +288,7 @@ mod tests {
         keyspace
     }
 
-    /// Two nodes that claim all slots: the old master, and its successor with a greater epoch.
+    /// Two masters that claim all slots: the old one, and its successor with a greater epoch.
     struct Split {
         slots: SlotSet,
         old: Keyspace,

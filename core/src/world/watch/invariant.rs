@@ -1,25 +1,28 @@
-//! Invariants: what must never happen.
+//! Invariants: the safety properties of the protocol.
 //!
-//! The problem: a simulator that is wrong teaches what is wrong, and says so to nobody. The idea: a
-//! table of claims that the protocol guarantees, each with a name, checked after every event, in
-//! constant time, from what a node notices ([`Fact`]) and from what it is. A broken invariant is
-//! our bug: the caller panics with the seed and the steps, or, when it explores, collects it.
+//! An incorrect simulator would silently teach the wrong thing. So a table of named properties that
+//! the protocol guarantees is checked after every event, in constant time, from a node's facts
+//! ([`Fact`]) and state. A violation is a simulator bug: the caller panics with the seed and the
+//! steps, or collects it when exploring.
 //!
-//! The claims (Redis 7.0, `cluster.c`): a vote is remembered in nodes.conf before it is sent
-//! (`clusterSendFailoverAuthIfNeeded`), so a node votes once in an epoch whatever happens to it;
-//! two majorities share a voter, so no epoch has two winners. But one node may win it twice (a
-//! manual failover soon after its last election finds the old votes), and a shard may vote twice in
-//! it: through its old master, which has not heard yet that it was succeeded, and through its heir,
-//! since standing for election is no vote (`clusterHandleSlaveFailover`). So the first winner may
-//! help another to win its own epoch. And the majority is one of the masters that the candidate
-//! knows at that moment: one that is just hearing of a long past may count to a smaller one. The
-//! rule on collisions parts such winners. An epoch only grows
-//! (`clusterProcessPacket`), but one that was merely heard of is not written to nodes.conf at once,
-//! so a node that starts again may be back at what it had saved, and one that lost its nodes.conf,
-//! or was reset hard, is a stranger with another name; a replica has what its master sent, and the
-//! master counts before it sends (`replication.c: feedReplicationBacklog`).
+//! The properties (Redis 7.0, `cluster.c`): a vote is saved in nodes.conf before it is sent
+//! (`clusterSendFailoverAuthIfNeeded`), so a node votes at most once per epoch, even across
+//! restarts. Two majorities share a voter, so no epoch has two winners.
 //!
-//! That all agree in the end is no claim about an event: see [`crate::world::agreement`].
+//! There are exceptions. One node may win an epoch twice: a manual failover soon after its last
+//! election finds the old votes. A shard may vote twice in an epoch, through its old master, which
+//! does not yet know that it was replaced, and through its successor, since being a candidate is
+//! not a vote (`clusterHandleSlaveFailover`); so the first winner may help another node win the
+//! same epoch. And the majority is of the masters that the candidate currently knows, so one with
+//! an outdated view may need fewer votes. Config epoch collision resolution separates such winners.
+//!
+//! The current epoch only grows (`clusterProcessPacket`). But an epoch learned from a peer is not
+//! written to nodes.conf immediately, so a restarted node may fall back to the saved one; and a
+//! node that lost its nodes.conf, or was hard reset, is a new node with a new ID. A replica has
+//! only what its master sent, and the master advances its offset before sending
+//! (`replication.c: feedReplicationBacklog`).
+//!
+//! Eventual agreement is not a property of a single event, and is checked separately.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -29,20 +32,23 @@ use serde::{Deserialize, Serialize};
 use crate::node::Fact;
 use crate::words::{ActorId, Time};
 
-/// One claim.
+/// A named safety property and its check.
 pub struct Invariant {
+    /// The invariant's identifier, such as `one-vote-per-epoch`.
     pub name: &'static str,
+    /// A one-sentence statement of the invariant, for users.
     pub sentence: &'static str,
     check: Check,
 }
 
-/// What a claim is about; it says what is wrong with the node, if anything is.
+/// An invariant's check, on a fact or on a node's counters; it returns a description of any
+/// violation.
 enum Check {
     Fact(fn(&Memory, ActorId, &Fact) -> Option<String>),
     Stance(fn(&Memory, ActorId, &Stance) -> Option<String>),
 }
 
-/// All claims.
+/// All invariants.
 pub const INVARIANTS: &[Invariant] = &[
     Invariant {
         name: "one-vote-per-epoch",
@@ -67,83 +73,93 @@ pub const INVARIANTS: &[Invariant] = &[
     },
 ];
 
-/// How far a replica and its source are in the history of writes that they share.
+/// The replication offsets of a replica and its master under the same replication ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Offsets {
+    /// The replica's offset.
     pub mine: u64,
+    /// The master's offset.
     pub of_source: u64,
 }
 
-/// What there is to see at one node.
+/// One observation of a node, to be checked against the invariants.
 #[derive(Clone, Copy, Debug)]
 pub struct Sight<'a> {
+    /// The time of the observation.
     pub at: Time,
+    /// The observed node.
     pub node: ActorId,
+    /// The content of the observation.
     pub what: Seen<'a>,
 }
 
+/// The content of an observation of a node.
 #[derive(Clone, Copy, Debug)]
 pub enum Seen<'a> {
-    /// It noted this.
+    /// The node recorded this fact.
     Fact(&'a Fact),
-    /// It has taken an input in, and this is how it stands.
+    /// The node's epochs and offsets after an input.
     Stance(Stance),
-    /// Its process has started again, from what it had saved.
+    /// The node's process restarted from its saved state.
     Restarted,
-    /// It started without its nodes.conf, or was reset: it is another node from now on.
+    /// The node started without its nodes.conf, or was reset, and has a new ID.
     ConfigLost,
 }
 
-/// How a node stands after an input.
+/// A node's epochs and replication offsets after an input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stance {
+    /// The node's `currentEpoch`.
     pub current_epoch: u64,
+    /// The `currentEpoch` in the node's nodes.conf.
     pub saved_epoch: u64,
-    /// If it follows the stream of another node, and has the same history.
+    /// The offsets, if the node is a connected replica with its master's replication ID.
     pub offsets: Option<Offsets>,
 }
 
-/// A claim that did not hold.
+/// A violation of an invariant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Broken {
-    /// The claim's name in [`INVARIANTS`], or that of the final agreement.
+    /// The invariant's name in [`INVARIANTS`], or that of the final agreement check.
     pub name: String,
+    /// The time of the violation.
     pub at: Time,
+    /// A description of the violation.
     pub detail: String,
 }
 
-/// What the claims need to remember. A clone shares the tables.
+/// The history that the invariants need: votes, election winners and epochs. Clones share the maps.
 #[derive(Clone, Debug, Default)]
 pub struct Memory {
     votes: Arc<BTreeSet<(u64, ActorId)>>,
     winners: Arc<BTreeMap<u64, Winner>>,
-    /// By actor.
+    /// Indexed by actor.
     epochs: Vec<Epochs>,
 }
 
-/// Who won an epoch, and how many votes that took.
+/// The winner of an epoch's election, and the quorum it needed.
 #[derive(Clone, Copy, Debug)]
 struct Winner {
     node: ActorId,
     needed: u64,
 }
 
-/// The currentEpoch of a node.
+/// A node's `currentEpoch`, in memory and on disk.
 #[derive(Clone, Copy, Debug, Default)]
 struct Epochs {
     current: u64,
-    /// In its nodes.conf.
+    /// The value in nodes.conf.
     saved: u64,
 }
 
-/// The watch over all claims.
+/// The checker for all invariants.
 #[derive(Clone, Debug, Default)]
 pub struct Invariants {
     memory: Memory,
 }
 
 impl Invariants {
-    /// Looks at one thing; the first claim that does not hold, if any.
+    /// Checks an observation, adds it to the history, and returns the first violation, if any.
     pub fn see(&mut self, sight: &Sight) -> Option<Broken> {
         let broken = INVARIANTS.iter().find_map(|invariant| {
             let detail = match (&invariant.check, &sight.what) {

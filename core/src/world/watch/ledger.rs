@@ -1,12 +1,11 @@
-//! The ledger: what the cluster has promised to keep.
+//! The ledger of the workload's acknowledged writes.
 //!
-//! The problem: whether an acknowledged write is lost can only be told by somebody outside of the
-//! cluster who remembers the acknowledgement. The idea: the workload writes ever greater values,
-//! and the ledger keeps, for each key, the greatest value that was acknowledged, by whom and when.
-//! A keyspace that holds less has lost a write; one that holds more has a write whose answer never
-//! came, which breaks no promise.
+//! Only an observer that remembers the acknowledgement can tell that a write was lost. The workload
+//! writes increasing values, and the ledger keeps each key's greatest acknowledged value, with the
+//! node and the time. A keyspace with a smaller value has lost a write; one with a greater value
+//! holds an unacknowledged write, which is allowed.
 //!
-//! The map is persistent: a checkpoint of it is a pointer, whatever the number of keys.
+//! The map is a persistent data structure, so a checkpoint of it costs one pointer.
 
 use bytes::Bytes;
 use imbl::OrdMap;
@@ -14,34 +13,37 @@ use imbl::OrdMap;
 use crate::words::{Slot, Time, slot_of_key};
 use crate::world::client::{Endpoint, KeyNumber};
 
-/// The name of a workload's key.
+/// Returns the name of a workload key: `key:N`.
 pub fn key_name(number: KeyNumber) -> Bytes {
     Bytes::from(format!("key:{number}"))
 }
 
-/// The number in the name of a workload's key.
+/// Parses the name of a workload key; `None` for any other key.
 pub fn key_number(name: &[u8]) -> Option<KeyNumber> {
     let digits = name.strip_prefix(b"key:")?;
     let number = std::str::from_utf8(digits).ok()?.parse().ok()?;
     (key_name(number) == name).then_some(number)
 }
 
-/// The slot of a workload's key.
+/// Returns the hash slot of a workload key.
 pub fn key_slot(number: KeyNumber) -> Slot {
     slot_of_key(&key_name(number))
 }
 
-/// A promise: the node `by` said OK to this value.
+/// An acknowledged write of one workload key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Acknowledged {
+    /// The value written.
     pub value: u64,
+    /// The node that acknowledged the write.
     pub by: Endpoint,
+    /// The time at which the client received the acknowledgement.
     pub at: Time,
-    /// Of the key, so that nobody computes it again.
+    /// The key's hash slot, cached.
     pub slot: Slot,
 }
 
-/// All promises, the newest of each key.
+/// The newest acknowledged write of each workload key.
 #[derive(Clone, Debug, Default)]
 pub struct Ledger {
     newest: OrdMap<KeyNumber, Acknowledged>,
@@ -49,7 +51,8 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    /// Writes a promise down. Values of a key only grow.
+    /// Records an acknowledged write. Panics unless the value is greater than the key's previous
+    /// one.
     pub fn record(&mut self, key: KeyNumber, value: u64, by: Endpoint, at: Time) {
         let known = self.newest.get(&key);
         assert!(known.is_none_or(|known| known.value < value), "values of a key only grow");
@@ -58,23 +61,23 @@ impl Ledger {
         self.count += 1;
     }
 
+    /// Returns the newest acknowledged write of a key.
     pub fn get(&self, key: KeyNumber) -> Option<&Acknowledged> {
         self.newest.get(&key)
     }
 
-    /// How many writes were acknowledged in all.
+    /// The total number of acknowledged writes.
     pub fn count(&self) -> u64 {
         self.count
     }
 
-    /// The newest promise of each key, by key number.
+    /// Iterates over the newest acknowledged write of each key, in key order.
     pub fn iter(&self) -> impl Iterator<Item = (KeyNumber, &Acknowledged)> {
         self.newest.iter().map(|(&key, promise)| (key, promise))
     }
 }
 
-/// The value that a keyspace holds for a key of the workload; anything that no workload writes
-/// counts as nothing.
+/// Parses the stored value of a workload key; `None` if it is not an unsigned integer.
 pub fn read_value(bytes: &[u8]) -> Option<u64> {
     std::str::from_utf8(bytes).ok()?.parse().ok()
 }

@@ -1,10 +1,9 @@
-//! Locks: who was told that it has one, and has not given it back.
+//! Detection of a lock that is held by two clients at once.
 //!
-//! A program has a lock when `SET key value NX PX time` was answered with OK, until the time is
-//! over; the value is its own. The problem: a lock can get lost like any other write, and then
-//! somebody else gets it, too. No node can notice that. The idea: the world hears what all clients
-//! were told. It is careful: who does anything else with the key than to read it may have given the
-//! lock back.
+//! A client holds a lock from the OK to `SET key value NX PX time` until it expires; the value
+//! identifies the holder. The lock can be lost like any other write, and another client can then
+//! acquire it, which no node can detect. The world sees the replies to all clients. The check is
+//! conservative: any command of the holder on the key, other than a read, counts as a release.
 
 use bytes::Bytes;
 
@@ -13,12 +12,12 @@ use crate::data::{Reply, parse_integer};
 use crate::words::{ActorId, Span, Time};
 use crate::world::client::ClientNote;
 
-/// What is known of all locks.
+/// The locks requested and held by simulated clients.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Locks {
-    /// Those that clients have asked for, one each, and have no answer yet.
+    /// The unanswered lock requests, at most one per client.
     wanted: Vec<Lock>,
-    /// The last that was given of each key.
+    /// The most recently granted lock of each key.
     given: Vec<Lock>,
 }
 
@@ -26,14 +25,14 @@ pub(super) struct Locks {
 struct Lock {
     key: Bytes,
     client: ActorId,
-    /// The value, by which the holder knows its lock.
+    /// The lock's value, which identifies its holder.
     holder: Bytes,
     lasts: Span,
     until: Time,
 }
 
 impl Locks {
-    /// Takes in what a client has noted; the moment in which a second one gets a lock.
+    /// Tracks a client's note. Returns a trigger if a second holder acquires a lock.
     pub(super) fn note(&mut self, client: ActorId, now: Time, note: &ClientNote) -> Option<Moment> {
         match note {
             ClientNote::Asked { args, .. } => {
@@ -61,7 +60,7 @@ impl Locks {
         }
     }
 
-    /// The holder of a lock does something with its key.
+    /// Releases the client's locks on any key in `args`, unless the command is a read.
     fn give_back(&mut self, client: ActorId, args: &[Bytes]) {
         const READ: [&str; 6] = ["get", "ttl", "pttl", "exists", "type", "watch"];
         let name = args.first().map_or(&b""[..], |name| name);
@@ -72,7 +71,7 @@ impl Locks {
     }
 }
 
-/// The lock that a call asks for.
+/// Parses a command as a lock request: SET with NX and either PX or EX.
 fn wish(client: ActorId, args: &[Bytes]) -> Option<Lock> {
     let [name, key, holder, options @ ..] = args else { return None };
     let place =
@@ -98,8 +97,8 @@ mod tests {
     const ONE: ActorId = ActorId(6);
     const TWO: ActorId = ActorId(7);
 
-    /// Whether somebody else has the lock when the last line is answered with OK, each a second
-    /// after the one before.
+    /// Replies OK to each line, one second apart, and returns whether the last one acquires a lock
+    /// that is already held.
     fn is_held_twice(lines: &[(ActorId, &str)]) -> bool {
         let mut locks = Locks::default();
         let node = Endpoint::new(std::net::Ipv4Addr::LOCALHOST, 7000);

@@ -1,12 +1,11 @@
-//! Lost writes: promises that nobody can keep any more.
+//! Detection of lost writes: acknowledged writes that can no longer survive.
 //!
-//! The problem: a write that the owner of its slot does not have is not always lost. While a slot
-//! moves, its keys are at the new owner already; when a master starts again empty, its replicas
-//! still have them. And a key may be gone because a client deleted it. The idea: a write is lost at
-//! the moment in which the last copy that counts (`world::heirs`) goes away or counts no
-//! longer. So each moment names the node whose copy is in danger, and only what that node had is
-//! looked for at the others. Writes that the owner does not have, but another heir does, are
-//! *adrift*: each later moment looks at them again.
+//! A write that the slot's owner lacks is not always lost: during a migration the key may be at the
+//! target already, and after a master restarts empty its replicas still have it. A client may also
+//! have deleted the key. So a write is lost when the last copy at an owner candidate disappears, or
+//! its node stops being a candidate. Each trigger identifies the node whose copy is endangered, and
+//! only that node's writes are looked up at the others. Writes that the owner lacks but another
+//! candidate holds are *at risk*, and are rechecked at every later trigger.
 
 use super::hazard::{Hazard, Hazards, LostHow, Moment, Scene};
 use super::ledger::{Ledger, key_number};
@@ -15,7 +14,7 @@ use crate::world::World;
 use crate::world::client::KeyNumber;
 use crate::world::heirs::{Member, Members};
 
-/// The writes that are lost since this moment, by key.
+/// Returns the writes newly lost at this trigger, in key order.
 pub(super) fn lost_writes(known: &mut Hazards, scene: &Scene) -> Vec<Hazard> {
     let Scene { members, ledger, .. } = scene;
     let (how, suspects) = match &scene.moment {
@@ -51,7 +50,8 @@ pub(super) fn lost_writes(known: &mut Hazards, scene: &Scene) -> Vec<Hazard> {
 }
 
 impl Hazards {
-    /// What becomes of the newest write of a key that the owner of its slot may not have.
+    /// Classifies a key's newest write as safe, at risk or lost. Returns a hazard only if it is
+    /// newly lost.
     fn judge(&mut self, key: KeyNumber, how: LostHow, scene: &Scene) -> Option<Hazard> {
         let Scene { members, ledger, .. } = scene;
         let promise = ledger.get(key)?;
@@ -81,8 +81,9 @@ impl Hazards {
         })
     }
 
-    /// The writes of a slot that its past owner had. A claim that does not win is given up only
-    /// when its node hears of the better one: what it had is adrift until then.
+    /// Returns the acknowledged writes that the slot's previous owner holds. A losing claim is
+    /// dropped only when its node learns of the better one, so if `by` is that node, they are
+    /// marked at risk instead.
     fn give(
         &mut self,
         slot: Slot,
@@ -102,7 +103,8 @@ impl Hazards {
     }
 }
 
-/// The writes that a node has and that count: its process is about to be replaced.
+/// Returns the acknowledged writes that a master holds as an owner candidate, before its process is
+/// replaced.
 pub(super) fn writes_at(actor: ActorId, world: &World) -> Vec<KeyNumber> {
     let Some((_, workload)) = world.workload() else { return Vec::new() };
     let (members, ledger) = (world.members(), workload.ledger());
@@ -113,7 +115,7 @@ pub(super) fn writes_at(actor: ActorId, world: &World) -> Vec<KeyNumber> {
     kept(node, ledger).into_iter().filter(counts).collect()
 }
 
-/// The keys whose newest write a node has.
+/// Returns the keys whose newest acknowledged write the node holds.
 fn kept(node: &Member, ledger: &Ledger) -> Vec<KeyNumber> {
     let keys = ledger.iter().map(|(key, _)| key);
     keys.filter(|&key| is_kept(node, key, ledger)).collect()

@@ -1,8 +1,8 @@
-//! Reads from replicas: whether a client got a value that the master has replaced already.
+//! Detection of stale reads from replicas.
 //!
-//! The problem: after READONLY a replica answers from its own copy, which may be behind, and nobody
-//! notices. The idea: when a client sends GET to a replica, the world compares both copies. If they
-//! differ and the answer is the old value, the read was stale.
+//! After READONLY a replica answers from its own copy, which may lag. When a client sends GET to a
+//! replica, the world compares the replica's value with the master's. If they differ and the reply
+//! is the old value, the read was stale.
 
 use std::collections::BTreeMap;
 
@@ -16,11 +16,11 @@ use crate::world::World;
 use crate::world::client::ClientNote;
 use crate::world::step::Port;
 
-/// The reads under way that may turn out stale, one for each client.
+/// The pending reads that may turn out stale, at most one per client.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReplicaReads(BTreeMap<ActorId, Outdated>);
 
-/// A key, and the answer that would be out of date.
+/// A key, and the reply that would be stale.
 #[derive(Clone, Debug)]
 pub(super) struct Outdated {
     key: Bytes,
@@ -28,7 +28,8 @@ pub(super) struct Outdated {
 }
 
 impl Outdated {
-    /// What a client is about to read, if the master has something else already.
+    /// Returns the stale reply to expect if the note is a GET to a replica whose master has a newer
+    /// value.
     pub(super) fn of(world: &World, note: &ClientNote) -> Option<Outdated> {
         let ClientNote::Asked { node, args } = note else { return None };
         let [name, key] = &args[..] else { return None };
@@ -52,7 +53,7 @@ impl ReplicaReads {
         self.0.insert(client, read);
     }
 
-    /// Takes in what a client has noted; the moment in which it gets an old value.
+    /// Tracks a client's note. Returns a trigger if the client received the stale value.
     pub(super) fn note(&mut self, client: ActorId, note: &ClientNote) -> Option<Moment> {
         if matches!(note, ClientNote::Waiting { .. }) {
             return None;

@@ -1,4 +1,4 @@
-//! A run as a sequence diagram, in the language of Mermaid.
+//! Export of a run as a Mermaid sequence diagram.
 
 use std::collections::BTreeSet;
 
@@ -23,7 +23,7 @@ pub fn write(story: &Events<'_>) -> String {
             EventKind::Received { from: Some(from), what, .. } => {
                 format!("    {}->>{owner}: {}\n", id(*from), plain(&named(what)))
             }
-            // It is the sender's arrow already.
+            // The arrow is drawn for the arrival.
             EventKind::Sent { .. } => String::new(),
             EventKind::Life(Life::Killed | Life::Crashed) => {
                 format!("    Note over {owner}: {} ✕ {}\n", line.time(), plain(&line.text))
@@ -45,7 +45,7 @@ fn id(actor: ActorId) -> String {
     format!("n{}", actor.0)
 }
 
-/// A text in which nothing means anything to Mermaid.
+/// Escapes the characters that Mermaid treats specially.
 fn plain(text: &str) -> String {
     let letter = |c: char| match c {
         '#' | ';' | '<' | '>' | '&' | '%' => format!("#{};", u32::from(c)),

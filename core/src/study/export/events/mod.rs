@@ -1,4 +1,4 @@
-//! The events of a run, for documents and for other programs.
+//! Export of a run's events as text, JSON lines and other formats.
 
 mod mermaid;
 mod shiviz;
@@ -15,31 +15,32 @@ use crate::words::{Span, Time};
 use crate::world::Session;
 use crate::world::event::{Event, EventKind, What};
 
-/// The events that are wanted, with the names of all who took part.
+/// A selection of a run's events to export, with the actors' names.
 pub struct Events<'a> {
     session: &'a Session,
     names: Names,
     events: Vec<&'a Event>,
 }
 
-/// Which events are wanted.
+/// The level of detail of an export.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Detail {
+    /// Only significant events, and bus messages other than heartbeats.
     News,
-    /// Heartbeats and the bytes of clients, too.
+    /// All events, including heartbeats and client traffic.
     All,
 }
 
-/// The trace has forgotten some of the wanted events.
+/// The error when the trace has discarded some of the requested events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("this run has too many events, and only those from {kept_from} on are kept")]
 pub struct TooOld {
-    /// The first whole second with all of its events.
+    /// The first whole second whose events are all retained.
     pub kept_from: Span,
 }
 
 impl<'a> Events<'a> {
-    /// The events in a time since the cluster has formed.
+    /// Selects the events in a time range, counted from cluster formation.
     pub fn of(
         session: &'a Session,
         time: RangeInclusive<Span>,
@@ -61,26 +62,29 @@ impl<'a> Events<'a> {
         Ok(Events { session, names: Names::of(session.world()), events })
     }
 
-    /// A line for each event, for people.
+    /// Formats the events as human-readable text, one per line.
     pub fn text(&self) -> String {
         self.lines(|line| format!("{:>10}  {}\n", line.time(), line.text))
     }
 
-    /// A line with a JSON object for each event.
+    /// Formats the events as JSON, one object per line.
     pub fn json(&self) -> String {
         self.lines(|line| {
             serde_json::to_string(&line).expect("a line has only texts and numbers") + "\n"
         })
     }
 
+    /// Formats the events as a Mermaid sequence diagram.
     pub fn mermaid(&self) -> String {
         mermaid::write(self)
     }
 
+    /// Formats the events as a ShiViz log with vector clocks.
     pub fn shiviz(&self) -> String {
         shiviz::write(self)
     }
 
+    /// Formats the events as a redis-cli transcript.
     pub fn transcript(&self) -> String {
         transcript::write(self)
     }
@@ -100,7 +104,7 @@ impl<'a> Events<'a> {
     }
 }
 
-/// Whether a message has arrived that is no heartbeat.
+/// Returns whether the event is the arrival of a bus message other than a ping or pong.
 fn is_rare_message(event: &Event) -> bool {
     match &event.kind {
         EventKind::Received { what: What::Bus { kind, .. }, .. } => {
@@ -111,7 +115,7 @@ fn is_rare_message(event: &Event) -> bool {
     }
 }
 
-/// An event, for people and for programs.
+/// One exported event: its time, actor and description.
 #[derive(Serialize)]
 struct Line {
     at_us: u64,

@@ -1,7 +1,7 @@
-//! A run as a log with vector clocks, as ShiViz and similar tools read it.
+//! Export of a run as a log with vector clocks, for ShiViz and similar tools.
 //!
-//! A clock counts, for each node, the events of which its owner can know. So two events are
-//! independent of each other if neither clock is above the other.
+//! A vector clock counts, for each actor, the events that happen before the clock's own. Two events
+//! are concurrent if neither clock dominates the other.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +17,7 @@ const HEADER: &str = concat!(r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)", "\n\n
 pub fn write(story: &Events<'_>) -> String {
     let wanted: BTreeSet<EventId> = story.events.iter().map(|event| event.id).collect();
     let mut clocks: BTreeMap<ActorId, Clock> = BTreeMap::new();
-    // What others may learn from: a message that has left, and what was done to somebody.
+    // The clocks of the events that may be causes: sends and exported events.
     let mut told: BTreeMap<EventId, Clock> = BTreeMap::new();
     let mut text = HEADER.to_owned();
     for event in story.session.trace().from(0) {
@@ -40,7 +40,7 @@ pub fn write(story: &Events<'_>) -> String {
     text
 }
 
-/// Two lines: who and when, and what.
+/// Formats one log entry: a line with the actor and its clock, and a line with the description.
 fn entry(story: &Events<'_>, clock: &Clock, owner: ActorId, what: &str) -> String {
     let name = |actor: ActorId| story.names.actor(actor).replace(' ', "-");
     let counts: BTreeMap<String, u64> =

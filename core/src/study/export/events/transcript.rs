@@ -1,4 +1,5 @@
-//! A run as a person sees it in redis-cli: prompts, commands and answers. Other steps are comments.
+//! Export of a run as a redis-cli transcript: prompts, commands and replies. Other steps become
+//! comments.
 
 use super::Events;
 use crate::lab::lines_of;
@@ -20,7 +21,7 @@ pub fn write(story: &Events<'_>) -> String {
             lines.push(format!("# {}: {step}", story.line(event).time()));
             continue;
         };
-        // The prompt names the node that the client turns to first.
+        // The prompt shows the node to which the client first sends the command.
         let actor = world.client(client).map(|(actor, _)| actor);
         let next = story.events[place..].iter().find(|later| {
             Some(later.id.owner) == actor && matches!(later.kind, EventKind::Client(_))
