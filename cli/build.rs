@@ -1,12 +1,12 @@
-//! Takes the page into the binary: each file of its folder, as it is and compressed.
+//! Build script: embeds each file of the web app in the binary, plain and compressed.
 //!
-//! The folder is, in this order: what `HASHSLOT_SITE` names; `site` beside this file, in a packaged
-//! crate; `target/site`, where `make site` writes it. On a clean clone there is none. Then the
-//! table is empty, the binary builds all the same, and `serve` says how to make the page. But with
-//! `cargo install --git` nobody has a clone in which to make it, so there it is made here.
+//! The site directory is the first of: `HASHSLOT_SITE`; `site` beside this file, in a packaged
+//! crate; `target/site`, the output of `make site`. A clean clone has none: the file table is then
+//! empty, the build still succeeds, and `serve` explains how to build the web app. With
+//! `cargo install --git` the user has no clone to build it in, so this script builds it.
 //!
-//! Compressing here, once, means that nothing is compressed while somebody waits for a page.
-//! Written: `site.rs` in `OUT_DIR`, the items of an array of `File` (see `src/site.rs`).
+//! Files are compressed once at build time, never while serving a request. The output is `site.rs`
+//! in `OUT_DIR`, an array of `File`.
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -17,7 +17,8 @@ fn main() -> io::Result<()> {
     println!("cargo::rerun-if-env-changed=HASHSLOT_SITE");
     let out = PathBuf::from(variable("OUT_DIR"));
     let site = find_site(&out)?;
-    // An empty folder is easier to watch than one that is missing: that would be built every time.
+    // Create the directory, because cargo reruns the script on every build if a watched path is
+    // missing.
     fs::create_dir_all(&site)?;
     println!("cargo::rerun-if-changed={}", site.display());
 
@@ -45,7 +46,7 @@ fn find_site(out: &Path) -> io::Result<PathBuf> {
     }
 }
 
-/// Makes the page in cargo's own checkout, and leaves nothing there.
+/// Builds the web app in cargo's git checkout, copies it to `out`, and removes the build artifacts.
 fn make_site(root: &Path, out: &Path) -> io::Result<PathBuf> {
     let site = out.join("site");
     if site.is_dir() {
@@ -56,11 +57,11 @@ fn make_site(root: &Path, out: &Path) -> io::Result<PathBuf> {
         &["rustup", "target", "add", "wasm32-unknown-unknown"][..],
         &[&cargo, "run", "--quiet", "--locked", "--package", "xtask", "--", "site"],
     ];
-    // Without rustup the target may be there all the same, so only the last step must succeed.
+    // The target may be installed without rustup, so only the last step must succeed.
     let succeeded = steps.map(|step| {
         let mut command = Command::new(step[0]);
         command.args(&step[1..]).current_dir(root).env("CARGO_TARGET_DIR", root.join("target"));
-        // These are meant for this crate.
+        // These variables apply to this crate, not to the nested build.
         command.env_remove("CARGO_ENCODED_RUSTFLAGS").env_remove("CARGO_BUILD_TARGET");
         command.status().is_ok_and(|status| status.success())
     });
@@ -76,7 +77,7 @@ fn make_site(root: &Path, out: &Path) -> io::Result<PathBuf> {
     Ok(site)
 }
 
-/// The files of the site by name, so that equal sites give equal binaries.
+/// Lists the site's files, sorted by name for a reproducible binary.
 fn files(site: &Path) -> io::Result<Vec<PathBuf>> {
     let mut paths =
         fs::read_dir(site)?.map(|entry| Ok(entry?.path())).collect::<io::Result<Vec<_>>>()?;
@@ -85,7 +86,8 @@ fn files(site: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(paths)
 }
 
-/// Writes a file in its three forms, and its row of the table.
+/// Writes the plain, Brotli and gzip encodings of a file to `out`, and appends its entry to
+/// `table`.
 fn write_file(path: &Path, out: &Path, table: &mut String) -> io::Result<()> {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let plain = fs::read(path)?;
@@ -101,7 +103,8 @@ fn write_file(path: &Path, out: &Path, table: &mut String) -> io::Result<()> {
     Ok(())
 }
 
-/// The smallest form takes half a minute, so a build for one's own machine does without it.
+/// Whether this is a release build. Maximum compression takes half a minute, so debug builds skip
+/// it.
 fn is_for_others() -> bool {
     variable("PROFILE") == "release"
 }
@@ -126,7 +129,7 @@ fn gzip(plain: &[u8]) -> io::Result<Vec<u8>> {
     packer.finish()
 }
 
-/// FNV-1a, 64 bits: tells one version of a file from another.
+/// 64-bit FNV-1a hash, which identifies a version of a file.
 fn digest(bytes: &[u8]) -> u64 {
     bytes.iter().fold(0xcbf2_9ce4_8422_2325, |hash, &byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)

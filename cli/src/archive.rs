@@ -1,4 +1,4 @@
-//! Files in one: a ZIP file in memory.
+//! In-memory ZIP archives.
 
 use std::io::{Cursor, Write};
 use std::path::Path;
@@ -9,7 +9,7 @@ use zip::{ZipArchive, ZipWriter};
 use crate::failure::Failure;
 use crate::file::{self, Mode};
 
-/// Files by their paths, each of which is there once, as the bytes of a ZIP file.
+/// Builds a ZIP archive from `(path, contents)` pairs. Panics if a path occurs twice.
 pub fn zipped(files: &[(String, Vec<u8>)]) -> Vec<u8> {
     let mut archive = ZipWriter::new(Cursor::new(Vec::new()));
     for (path, bytes) in files {
@@ -21,13 +21,14 @@ pub fn zipped(files: &[(String, Vec<u8>)]) -> Vec<u8> {
     archive.finish().expect("memory takes a few megabytes").into_inner()
 }
 
-/// Writes a package to a file. An older package of the same kind is replaced; any other file stays.
+/// Writes a ZIP package to `path`. Replaces an older package of the same kind, but refuses to
+/// overwrite any other file.
 pub fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     let is_ours = |old: &[u8]| ends(old).is_some_and(|old| Some(old) == ends(bytes));
     file::write(path, bytes, Mode::Replace("such a package", &is_ours))
 }
 
-/// The names of the last two entries, which are the same in all packages of one kind.
+/// Returns the names of the last two ZIP entries, which identify the kind of package.
 fn ends(bytes: &[u8]) -> Option<Vec<String>> {
     let archive = ZipArchive::new(Cursor::new(bytes)).ok()?;
     let names = archive.file_names().skip(archive.len().saturating_sub(2));

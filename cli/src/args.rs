@@ -1,4 +1,4 @@
-//! The command line: what can be said, and the help for it.
+//! Command-line arguments and help text.
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
@@ -57,7 +57,7 @@ pub struct Args {
     pub serve: ServeArgs,
 }
 
-/// The commands as `--help` lists them: by who needs them, the everyday ones first.
+/// The subcommands as `--help` lists them: grouped by audience, the most common first.
 const GROUPS: [(&str, &[&str]); 5] = [
     ("Commands for learning", &["serve", "run", "shell", "slot"]),
     ("Commands for teaching", &["new", "test", "site", "variant", "results", "editor"]),
@@ -67,7 +67,7 @@ const GROUPS: [(&str, &[&str]); 5] = [
 ];
 
 impl Args {
-    /// Reads the command line, or ends the process with help or an error.
+    /// Parses the command line. Exits the process on `--help` or a usage error.
     pub fn read() -> Args {
         let command = Args::command();
         let (style, mut list) = (*command.get_styles().get_header(), String::new());

@@ -1,7 +1,7 @@
-//! Certificates for a cluster that speaks TLS: an authority of its own, and one for all nodes.
+//! TLS certificates for a cluster: a private CA and one certificate shared by all nodes.
 //!
-//! The authority's key is thrown away, so nobody can sign anything else with it. Whoever trusts the
-//! authority trusts these nodes only.
+//! The CA's key is discarded, so it can sign nothing else: trusting the CA means trusting only
+//! these nodes.
 
 use std::fs;
 use std::io::{self, ErrorKind};
@@ -16,17 +16,17 @@ use rcgen::{
     Issuer, KeyIdMethod, KeyUsagePurpose, PublicKeyData, SignatureAlgorithm, date_time_ymd,
 };
 
-/// The files of a folder, each in the form PEM.
+/// The names of the PEM files in a certificate directory.
 pub use hashslot_core::study::deploy::secrets::{AUTHORITY, KEY, NODE};
 
-/// When they begin and end to count, in years. Some clients refuse longer ones of public sites; an
-/// authority of one's own may be older.
+/// First and last year of validity. Some clients limit the lifetime of public certificates, but not
+/// of those from a private CA.
 const YEARS: [i32; 2] = [2026, 2056];
 const PEM_COLUMNS: usize = 64;
-/// Points on the curve are written in so many bytes, at the end of a public key.
+/// Length of the uncompressed P-256 point at the end of a DER public key.
 const POINT_BYTES: usize = 65;
 
-/// What a cluster needs to speak TLS.
+/// A CA certificate, a node certificate and the node's private key, all in PEM.
 pub struct Certificates {
     pub authority: String,
     pub node: String,
@@ -34,7 +34,7 @@ pub struct Certificates {
 }
 
 impl Certificates {
-    /// For nodes with these names and addresses.
+    /// Generates a CA and a node certificate valid for the given host names and IP addresses.
     pub fn make(names: &[String]) -> io::Result<Certificates> {
         crate::tls::check_processor()?;
         let authority_key = Key::new()?;
@@ -47,7 +47,7 @@ impl Certificates {
         let key = Key::new()?;
         let mut node = params(names, "a node")?;
         node.key_usages = vec![KeyUsagePurpose::DigitalSignature];
-        // A node is the client of other nodes.
+        // Nodes also connect to each other as TLS clients.
         node.extended_key_usages =
             vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
         node.use_authority_key_identifier_extension = true;
@@ -56,7 +56,8 @@ impl Certificates {
         Ok(Certificates { authority: signed.pem(), node: node.pem(), key: key.pem()? })
     }
 
-    /// Writes them into a folder, unless there are some already; those are left as they are.
+    /// Generates certificates in `folder`, unless it already has a node certificate and a key.
+    /// Fails if only some of the files exist; nothing is overwritten.
     pub fn ensure(folder: &Path, names: &[String]) -> io::Result<()> {
         if folder.join(NODE).exists() && folder.join(KEY).exists() {
             return Ok(());
@@ -69,7 +70,8 @@ impl Certificates {
         let made = Certificates::make(names)?;
         match create_private(folder) {
             Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(error),
-            // Others may look into a folder that was there before: they cannot read the key.
+            // An existing directory may be readable by others, so the key file itself is
+            // owner-only.
             _ => create_own(&folder.join(KEY), made.key.as_bytes())?,
         }
         for (name, text) in [(AUTHORITY, made.authority), (NODE, made.node)] {
@@ -79,7 +81,8 @@ impl Certificates {
     }
 }
 
-/// Makes a folder that only its owner can open: what is in it may be readable, as containers need.
+/// Creates a directory with mode 0700, so that its files can be world-readable, as containers
+/// require.
 pub fn create_private(folder: &Path) -> io::Result<()> {
     #[cfg(unix)]
     return std::os::unix::fs::DirBuilderExt::mode(&mut fs::DirBuilder::new(), 0o700)
@@ -88,7 +91,7 @@ pub fn create_private(folder: &Path) -> io::Result<()> {
     fs::create_dir(folder)
 }
 
-/// Writes a new file that only its owner can read.
+/// Creates a file that only its owner can read.
 pub fn create_own(path: &Path, bytes: &[u8]) -> io::Result<()> {
     crate::file::create(path, bytes, true)
 }
@@ -102,7 +105,7 @@ fn params(names: &[String], title: &str) -> io::Result<CertificateParams> {
     params.distinguished_name.push(DnType::CommonName, title);
     let mut serial = [0; 16];
     getrandom::fill(&mut serial).map_err(io::Error::other)?;
-    // It must be a positive number.
+    // The serial number must be positive.
     serial[0] = serial[0] & 0x7f | 1;
     params.serial_number = Some(serial.to_vec().into());
     Ok(params)
@@ -122,7 +125,7 @@ impl Key {
         Ok(Key { secret, public })
     }
 
-    /// What tells it from others.
+    /// The key identifier: 20 bytes of the public key.
     fn id(&self) -> Vec<u8> {
         self.public[1..21].to_vec()
     }

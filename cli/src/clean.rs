@@ -1,6 +1,6 @@
 //! `hashslot clean`: removes what earlier runs on real nodes have left behind.
 //!
-//! A run clears up after itself. Something is left if it was told to, or was killed.
+//! A run cleans up after itself, unless it was asked to keep its nodes or was killed.
 
 use std::io::Write;
 
@@ -38,7 +38,7 @@ pub fn run(_: &CleanArgs) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Real nodes are driven on Unix only, so nothing can be left of them elsewhere.
+/// Reports that there is nothing to remove: real nodes are supported on Unix only.
 #[cfg(not(unix))]
 pub fn run(_: &CleanArgs) -> Result<(), Failure> {
     writeln!(output::stdout(), "there is nothing to remove")?;

@@ -1,4 +1,4 @@
-//! `hashslot completion SHELL`: prints the script that makes a shell complete our commands.
+//! `hashslot completion SHELL`: prints a shell completion script.
 
 use std::io::Write;
 
@@ -36,7 +36,7 @@ pub fn run(args: &CompletionArgs) -> Result<(), Failure> {
     Ok(output::stdout().write_all(&script)?)
 }
 
-/// The names of lessons, which clap's own script for fish leaves out.
+/// Returns the fish completions for lesson names, which clap's generated script omits.
 fn fish_lessons() -> String {
     let names: Vec<&str> = SHELF.iter().map(|shelved| shelved.id).collect();
     let names = names.join(" ");

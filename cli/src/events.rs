@@ -1,4 +1,4 @@
-//! `hashslot events RUN`: what happened in a run, for other programs and for documents.
+//! `hashslot events RUN`: exports the events of a run, for other programs and for documents.
 
 use std::ffi::OsString;
 use std::io::Write;

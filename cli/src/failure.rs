@@ -1,27 +1,27 @@
-//! What a command gives when it cannot do its work.
+//! The error type of CLI commands.
 
 use std::fmt;
 use std::io;
 
-/// The exit code after Ctrl-C, as shells have it.
+/// The conventional exit code after Ctrl-C (128 + SIGINT).
 pub const INTERRUPTED: u8 = 130;
 
-/// Why a command ended before its work was done.
+/// The reason why a command ended early.
 #[derive(Debug)]
 pub enum Failure {
-    /// What went wrong and what to do about it, in one sentence.
+    /// A general error, with a one-sentence message that says what went wrong and what to do.
     Said(String),
-    /// The command line asks for what cannot be, and what to write instead.
+    /// A usage error, with a message that says what to write instead.
     Usage(String),
-    /// All that there is to say has been said.
+    /// A failure whose details have already been printed.
     Shown,
-    /// The same of what could not be done at all, or not wholly.
+    /// The work could not be done, or only in part; the details have already been printed.
     #[cfg_attr(not(unix), allow(dead_code))]
     Unable,
-    /// A person pressed Ctrl-C.
+    /// The user pressed Ctrl-C.
     #[cfg_attr(not(unix), allow(dead_code))]
     Interrupted,
-    /// The person ended the input: no failure.
+    /// The user closed the input. Not an error.
     Left,
 }
 
@@ -47,7 +47,7 @@ impl fmt::Display for Failure {
     }
 }
 
-/// Writing to the terminal failed.
+/// Treats an I/O error as a failure to write the output.
 impl From<io::Error> for Failure {
     fn from(error: io::Error) -> Failure {
         Failure::Said(format!("the output could not be written: {error}"))

@@ -13,22 +13,22 @@ use hashslot_core::words::Document;
 use crate::failure::Failure;
 use crate::terminal::harmless;
 
-/// How a saved run begins.
+/// The first words of a saved run file.
 pub const RUN_LEAD: &str = "hashslot session";
 
-/// What [`write`] does about an existing file, and who may read a new one.
+/// How [`write`] treats an existing file, and who may read a new one.
 #[derive(Clone, Copy)]
 pub enum Mode<'a> {
     /// The file must not exist.
     New,
-    /// The same, and only its owner can read it.
+    /// The file must not exist, and is created readable by its owner only.
     Private,
-    /// A file is replaced if it is empty, or if this function recognizes its bytes as earlier
-    /// output. The text names the kind of file, with its article.
+    /// An existing file is replaced if it is empty, or if the function recognizes its bytes as
+    /// earlier output. The string names the kind of file for error messages, with its article.
     Replace(&'a str, &'a dyn Fn(&[u8]) -> bool),
 }
 
-/// Refuses a path that [`write`] would refuse, so that a command can do so before its work.
+/// Fails if [`write`] would refuse the path, so that a command can fail before doing its work.
 pub fn check(path: &Path, mode: Mode) -> Result<(), Failure> {
     let refused = |why: &str| Failure::usage(format!("{} {why}: name another file", shown(path)));
     match (mode, fs::metadata(path)) {
@@ -44,7 +44,7 @@ pub fn check(path: &Path, mode: Mode) -> Result<(), Failure> {
     }
 }
 
-/// Writes a file, whole or not at all.
+/// Writes a file atomically, subject to `mode`.
 pub fn write(path: &Path, bytes: &[u8], mode: Mode) -> Result<(), Failure> {
     check(path, mode)?;
     let written = match mode {
@@ -55,7 +55,7 @@ pub fn write(path: &Path, bytes: &[u8], mode: Mode) -> Result<(), Failure> {
     written.map_err(|error| unwritable(path, &error))
 }
 
-/// Writes a new file, whole or not at all.
+/// Creates a file atomically. Fails if it already exists.
 pub(crate) fn create(path: &Path, bytes: &[u8], is_private: bool) -> io::Result<()> {
     // The empty file reserves the name, and has the permissions that its replacement gets.
     let reserved = open_new(path, is_private)?.metadata()?;
@@ -73,7 +73,7 @@ pub(crate) fn open_new(path: &Path, is_private: bool) -> io::Result<File> {
     options.open(path)
 }
 
-/// A path for a message.
+/// Formats a path for a message, with control characters replaced.
 pub fn shown(path: &Path) -> String {
     harmless(&path.display().to_string())
 }
@@ -82,14 +82,14 @@ fn unwritable(path: &Path, error: &io::Error) -> Failure {
     Failure::new(format!("{} cannot be written: {error}", shown(path)))
 }
 
-/// Replaces a file that the caller has read or checked. If this fails, the old one is still there.
+/// Replaces a file that the caller has read or checked. On failure, the old contents are kept.
 pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    // A link stays one: the file that it names is replaced.
+    // Follow a symlink, so that its target is replaced and not the link.
     let path = &fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
     let old = match fs::metadata(path) {
         Ok(found) if !found.is_file() => return fs::write(path, bytes),
         Ok(found) => {
-            // A rename would also replace a file that may not be written.
+            // Check for write permission, since a rename would also replace a read-only file.
             File::options().append(true).open(path)?;
             Some(found)
         }
@@ -101,10 +101,10 @@ pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
     }
 }
 
-/// Writes a file beside the old one, and then gives it the name.
+/// Writes a temporary file next to `path` and renames it into place.
 fn replace_whole(path: &Path, old: Option<&Metadata>, bytes: &[u8]) -> io::Result<()> {
     let part = with_end(path, &format!(".{}.part", std::process::id()));
-    // It gets the permissions of the old file before its contents.
+    // Apply the old file's owner and permissions before writing any contents.
     let mut file = open_new(&part, old.is_some())?;
     let written = (|| {
         if let Some(old) = old {
@@ -116,7 +116,7 @@ fn replace_whole(path: &Path, old: Option<&Metadata>, bytes: &[u8]) -> io::Resul
         fs::rename(&part, path)
     })();
     if written.is_err() {
-        // The error that counts is the one above.
+        // Best-effort cleanup; the write error is the one returned.
         let _ = fs::remove_file(&part);
     }
     written
@@ -137,12 +137,13 @@ fn keep_owner(_: &File, _: &Metadata) -> io::Result<()> {
     Ok(())
 }
 
-/// Writes over a file in a folder that takes no new one. The old bytes come back if this fails.
+/// Overwrites a file in place, for directories where no temporary file can be created. Restores the
+/// old contents on failure.
 fn write_over(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let old = fs::read(path);
     let written = fs::write(path, bytes);
     if let (Err(_), Ok(old)) = (&written, old) {
-        // The error that counts is the first one.
+        // Best-effort restore; the write error is the one returned.
         let _ = fs::write(path, old);
     }
     written
@@ -168,8 +169,9 @@ pub fn save_run(path: &Path, text: &str) -> Result<(), String> {
     written.map_err(|error| format!("{shown} cannot be written: {error}; name another file"))
 }
 
-/// Gives a run another name, so that a new one can begin in an empty file for the same readers; the
-/// new name, if there was a run. A file that holds anything else stays, and is an error.
+/// Rotates a recorded run to `path.N`, and creates an empty file with the same permissions in its
+/// place. Returns the new name, or `None` if there was no run. Fails if the file holds anything
+/// else.
 pub fn set_aside(path: &Path) -> Result<Option<PathBuf>, String> {
     let shown = path.display();
     if holds_other(path, RUN_LEAD) {
@@ -187,7 +189,7 @@ pub fn set_aside(path: &Path) -> Result<Option<PathBuf>, String> {
     Ok(Some(free))
 }
 
-/// Whether there is a file that is not empty, and does not begin with these words.
+/// Whether `path` is a non-empty file that does not start with `lead`.
 pub fn holds_other(path: &Path, lead: &str) -> bool {
     const HEAD_BYTES: u64 = 256;
     if !fs::metadata(path).is_ok_and(|found| found.is_file() && found.len() > 0) {
@@ -220,7 +222,7 @@ pub fn read_text(path: &Path) -> Result<String, Failure> {
     Ok(document.text.into_owned())
 }
 
-/// The first line of a file: a password.
+/// Reads a password from the first line of a file. Fails if that line is empty.
 pub fn first_line(path: &Path) -> Result<String, Failure> {
     let text = read_text(path)?;
     text.lines().next().filter(|line| !line.is_empty()).map(str::to_owned).ok_or_else(|| {

@@ -1,4 +1,4 @@
-//! Finding lessons: on the shelf that comes with the program, or in files.
+//! Locates lessons, either built in or in files.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -14,17 +14,17 @@ use crate::errln;
 use crate::failure::Failure;
 use crate::terminal::harmless;
 
-/// A lesson as it was found, not yet read.
+/// The unparsed source of a lesson.
 #[derive(Debug)]
 pub struct Found {
-    /// Its name in messages.
+    /// The lesson's name in messages.
     pub name: String,
     pub bytes: Vec<u8>,
-    /// The file, if it is none of those that come with the program.
+    /// The lesson's file; `None` for a built-in lesson.
     pub path: Option<PathBuf>,
 }
 
-/// The lessons that come with the program.
+/// Returns all built-in lessons.
 pub fn shelf() -> Vec<Found> {
     SHELF.iter().map(from_shelf).collect()
 }
@@ -34,7 +34,7 @@ fn from_shelf(shelved: &Shelf) -> Found {
     Found { name: shelved.file.to_owned(), bytes, path: None }
 }
 
-/// The lesson of an id, of a number in the course, or in a file.
+/// Finds a lesson by built-in ID, course number or file path.
 pub fn find(name: &OsStr) -> Result<Found, Failure> {
     // An edited copy of a built-in lesson has the same file name.
     let is_own = looks_like_path(Path::new(name)) && Path::new(name).is_file();
@@ -48,8 +48,8 @@ pub fn find(name: &OsStr) -> Result<Found, Failure> {
     read(path)
 }
 
-/// The lessons of a file, or of all files `*.md` in a folder. There may be other texts in the
-/// folder, such as a README: they are skipped, and named on standard error.
+/// Finds one lesson, or all `*.md` lessons in a directory. Other Markdown files, such as a README,
+/// are skipped with a note on standard error.
 pub fn find_all(name: &OsStr) -> Result<Vec<Found>, Failure> {
     let path = Path::new(name);
     if !path.is_dir() {
@@ -81,18 +81,19 @@ pub fn find_all(name: &OsStr) -> Result<Vec<Found>, Failure> {
     }
 }
 
-/// As many lines at the beginning of a file are looked at for the header of a lesson.
+/// The number of leading lines searched for lesson front matter.
 const HEADER_LINES: usize = 20;
 const HEADER_MAX: usize = 8 << 10;
 
-/// The beginning of a file, as long as a header may be.
+/// Reads as much of the start of a file as [`has_header`] inspects.
 pub fn beginning(path: &Path) -> std::io::Result<Vec<u8>> {
     let mut head = Vec::new();
     fs::File::open(path)?.take(HEADER_MAX as u64).read_to_end(&mut head)?;
     Ok(head)
 }
 
-/// Whether a text has the header of a lesson, perhaps with mistakes. It may be in any encoding.
+/// Whether the bytes start with something like lesson front matter, valid or not, in any supported
+/// encoding.
 pub fn has_header(bytes: &[u8]) -> bool {
     let start = &bytes[..bytes.len().min(HEADER_MAX)];
     let text = String::from_utf8_lossy(start).replace('\0', "");
@@ -103,7 +104,8 @@ pub fn has_header(bytes: &[u8]) -> bool {
     text.lines().take(HEADER_LINES).any(is_of_lesson)
 }
 
-/// The lesson of an id, of a number or in a file, for whoever only plays it.
+/// Finds and parses a lesson. On parse errors, the failure refers to `hashslot test` instead of
+/// listing them.
 pub fn read_lesson(name: &OsStr) -> Result<Lesson, Failure> {
     let found = find(name)?;
     let shown = harmless(&found.name);
@@ -114,19 +116,19 @@ pub fn read_lesson(name: &OsStr) -> Result<Lesson, Failure> {
     })
 }
 
-/// A lesson that hashslot itself has written, with what its steps print.
+/// Runs a generated lesson and returns its text with the output of each step filled in.
 pub fn with_output(text: &str) -> Result<String, Failure> {
     hashslot_core::study::export::lesson::played(text).map_err(Failure::new)
 }
 
-/// Names the directives of a lesson's `config` that have no effect.
+/// Prints a note about directives in the lesson's `config` that have no effect.
 pub fn note_config(lesson: &hashslot_core::lesson::Lesson) {
     if let Some(note) = lesson.front.config_note() {
         errln!("note: {}: {note}", harmless(&lesson.file));
     }
 }
 
-/// Real nodes start with settings of their own.
+/// Fails if the lesson has a `config` section, which does not apply to real nodes.
 pub fn refuse_config(lesson: &hashslot_core::lesson::Lesson) -> Result<(), Failure> {
     let said = "`config` works only in the simulator: write these settings as `$ config` steps";
     lesson.front.config.is_empty().then_some(()).ok_or_else(|| Failure::usage(said))
@@ -153,7 +155,7 @@ fn unknown(name: &str) -> String {
     format!("there is no lesson and no file `{name}`{hint}\n\n{}", list())
 }
 
-/// The lessons that come with the program, one a line.
+/// Formats the list of built-in lessons, one per line.
 pub fn list() -> String {
     let mut text = String::from("Lessons:");
     let width = SHELF.iter().map(|shelved| shelved.id.len()).max().unwrap_or(0);
@@ -165,7 +167,8 @@ pub fn list() -> String {
     text
 }
 
-/// Takes any text as a lesson, and tells the shell's completion which ids there are.
+/// A clap value parser that accepts any string and offers the built-in lesson IDs for shell
+/// completion.
 #[derive(Clone, Debug)]
 pub struct LessonParser;
 

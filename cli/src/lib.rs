@@ -1,5 +1,5 @@
-//! What of the command line others may use: the server for real clients, the adapter to real
-//! clusters, and the comparison of what they do with what the simulator does.
+//! The library behind the hashslot CLI: the server for real clients, the adapter to real clusters,
+//! and the comparison of real clusters with the simulator.
 
 pub mod archive;
 pub mod certificates;

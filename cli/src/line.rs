@@ -1,4 +1,4 @@
-//! How a command reaches a real server: its address or URL, credentials, TLS and time limit.
+//! Connections from CLI commands to a real server: address or URL, credentials, TLS and timeout.
 
 use std::io::{self, ErrorKind};
 use std::path::PathBuf;
@@ -11,7 +11,7 @@ use hashslot::tls;
 use hashslot_core::data::Reply;
 use tokio_rustls::rustls::ClientConfig;
 
-/// How long a connection, a handshake or a reply may take.
+/// The timeout for connecting, for the TLS handshake and for each reply.
 const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The options that name a real server.
@@ -38,7 +38,7 @@ pub struct RemoteArgs {
     key: Option<PathBuf>,
 }
 
-/// What is needed to connect to the nodes of one cluster.
+/// The address, credentials and TLS configuration for the nodes of one cluster.
 pub struct Remote {
     first: Address,
     login: Option<Login>,
@@ -47,7 +47,7 @@ pub struct Remote {
 
 /// A connection to one node.
 pub struct Line {
-    /// `HOST:PORT`
+    /// The node's address as `HOST:PORT`.
     pub address: String,
     pub is_tls: bool,
     connection: Connection,
@@ -77,13 +77,14 @@ impl Remote {
     pub fn open_peer(&self, peer: &Endpoint) -> Result<Line, Trouble> {
         let (named, first) = (!peer.hostname.is_empty(), &self.first.host);
         let host = if peer.host.is_empty() { first } else { &peer.host };
-        // A certificate for a whole cluster has the name that the user wrote.
+        // Without an announced hostname, expect the name that the user gave, as in a cluster-wide
+        // certificate.
         let name = if named { &peer.hostname } else { first };
         let by_name = named.then(|| self.connect(name, peer.port, name).ok()).flatten();
         by_name.map_or_else(|| self.connect(host, peer.port, name), Ok)
     }
 
-    /// `name` is sent for SNI, and looked for in the certificate.
+    /// Connects and authenticates. `name` is sent for SNI and verified against the certificate.
     fn connect(&self, host: &str, port: u16, name: &str) -> Result<Line, Trouble> {
         let address = format!("{host}:{port}");
         let place = look_up(host, port).map_err(|error| {
@@ -121,7 +122,8 @@ fn no_tls(address: &str, error: &io::Error) -> Trouble {
 }
 
 impl Line {
-    /// Sends a command. An error reply is a reply; the error is a failed connection.
+    /// Sends a command and returns its reply, which may be an error reply. `Err` means that the
+    /// connection failed.
     pub fn say(&mut self, words: &[&str]) -> Result<Reply, Trouble> {
         let advice = match self.is_tls {
             true => "if it wants your certificate, add --cert and --key",
@@ -132,7 +134,7 @@ impl Line {
         })
     }
 
-    /// Asks for a text.
+    /// Sends a command whose reply is a string. Any other reply is an error.
     pub fn text(&mut self, words: &[&str]) -> Result<String, Trouble> {
         match self.say(words)? {
             Reply::Bulk(text) | Reply::Verbatim { text, .. } => {
@@ -143,7 +145,7 @@ impl Line {
         }
     }
 
-    /// Asks for a list of texts; those of a table follow one another.
+    /// Sends a command whose reply is an array of strings. A map is flattened into keys and values.
     pub fn list(&mut self, words: &[&str]) -> Result<Vec<String>, Trouble> {
         let text = |reply: Reply| match reply {
             Reply::Bulk(text) => String::from_utf8_lossy(&text).into_owned(),

@@ -1,7 +1,7 @@
-//! The `hashslot` binary: reads the command line, runs one command, and gives its exit code.
+//! The `hashslot` binary: parses the command line, runs one command, and returns its exit code.
 //!
-//! One command is one file, or one folder. A command gives `Ok` or a `Failure`: a sentence that
-//! says what went wrong and what to do. Only this file ends the process.
+//! Each command is one module. It returns `Ok` or a `Failure`, whose message says what went wrong
+//! and what to do. `main` maps the result to the exit code.
 
 mod args;
 #[cfg(unix)]
@@ -45,13 +45,12 @@ use hashslot_core::world::forming;
 use args::{Args, Command};
 use failure::{Failure, INTERRUPTED};
 
-/// A served cluster spends much of its time on small pieces of memory, for which the allocator of
-/// Linux is slow.
+/// A served cluster makes many small allocations, for which the system allocator on Linux is slow.
 #[cfg(target_os = "linux")]
 #[global_allocator]
 static MEMORY: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// It could not be done, or the command line not be understood; clap gives the same.
+/// The exit code for a usage error or for work that could not be done; clap uses the same.
 const USAGE: u8 = 2;
 
 fn main() -> ExitCode {

@@ -1,4 +1,4 @@
-//! What happened, in words: the text twin of what the page draws.
+//! Notable trace events as text: the terminal's counterpart of the web app's visualization.
 
 use hashslot_core::view::{self, Names, Told};
 use hashslot_core::words::Span;
@@ -6,14 +6,14 @@ use hashslot_core::world::event::{Event, EventKind};
 use hashslot_core::world::session::Session;
 use hashslot_core::world::trace::Trace;
 
-/// The news from a position of the trace on, up to the present. What the person did, and what the
-/// clients printed, stands beside it already.
+/// Returns the notable events from trace position `from` to the present. Steps and client output
+/// are omitted, since they are printed separately.
 pub fn since(session: &Session, from: usize) -> Vec<Told> {
     let trace = session.trace();
     between(session, trace, from, session.position())
 }
 
-/// The news of a trace between two positions.
+/// Returns the notable events of a trace between two positions.
 pub fn between(session: &Session, trace: &Trace, from: usize, to: usize) -> Vec<Told> {
     let names = Names::of(session.world());
     let origin = session.world().origin();
@@ -29,13 +29,13 @@ fn is_printed_anyway(event: &Event) -> bool {
     matches!(event.kind, EventKind::Step(_) | EventKind::Refused(_) | EventKind::Client(_))
 }
 
-/// `+6.310 s`
+/// Formats an elapsed time, as in `+6.310 s`.
 pub fn clock(elapsed: Span) -> String {
     let micros = elapsed.micros();
     format!("+{}.{:03} s", micros / 1_000_000, micros / 1_000 % 1_000)
 }
 
-/// `+6.310 s  7000 marks 7001 PFAIL: ...`
+/// Formats an event with its time, as in `+6.310 s  7000 marks 7001 PFAIL: ...`.
 pub fn line(told: &Told) -> String {
     format!("{}  {}", clock(told.elapsed), told.text)
 }

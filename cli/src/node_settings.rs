@@ -20,8 +20,8 @@ pub struct NodeSettings {
 }
 
 impl NodeSettings {
-    /// Applies the file, then the settings that other `options` stand for, then `--set`. Names what
-    /// has no effect on standard error.
+    /// Applies the config file, then the settings implied by other `options`, then `--set`.
+    /// Settings without effect are reported on standard error.
     pub fn apply(&self, config: &mut Config, options: &[(&str, String)]) -> Result<(), Failure> {
         let mut ignored = Vec::new();
         if let Some(path) = &self.config {

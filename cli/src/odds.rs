@@ -1,4 +1,5 @@
-//! `hashslot odds RUN`: how likely was it, and when was it too late?
+//! `hashslot odds RUN`: estimates how likely a failure was at each time, and when it became
+//! unavoidable.
 
 use std::ffi::OsString;
 use std::io::Write;

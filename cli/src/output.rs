@@ -1,8 +1,8 @@
 //! Standard output and standard error. All printing goes through this module.
 //!
-//! A closed pipe is no error: what follows is discarded, and the command ends with its own exit
-//! code. Any other failure of standard output is an error. Standard error never fails, since a
-//! failure could not be reported anywhere.
+//! A closed pipe is not an error: further output is discarded, and the command ends with its own
+//! exit code. Any other failure of standard output is an error. Failures of standard error are
+//! ignored, since they could not be reported anywhere.
 
 use std::io::{self, ErrorKind, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -11,7 +11,7 @@ use crate::progress;
 
 static IS_CLOSED: AtomicBool = AtomicBool::new(false);
 
-/// Standard output.
+/// A writer for standard output that ignores a closed pipe and erases the progress line first.
 #[derive(Debug)]
 pub struct Stdout(());
 
@@ -19,7 +19,8 @@ pub fn stdout() -> Stdout {
     Stdout(())
 }
 
-/// Whether the reader of standard output has gone. A command without an end of its own stops then.
+/// Whether the reader has closed standard output. A command that would otherwise run forever should
+/// then stop.
 pub fn is_closed() -> bool {
     IS_CLOSED.load(Ordering::Relaxed)
 }

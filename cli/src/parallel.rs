@@ -1,4 +1,4 @@
-//! Work that is shared between the processors.
+//! Ordered parallel map over all CPU cores.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc;
 use std::thread;
 
-/// What `work` makes of each item, in the order of the items.
+/// Applies `work` to the items in parallel and returns the results in item order.
 pub fn map<T: Sync, R: Send>(items: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
     let mut all = Vec::new();
     let ControlFlow::<std::convert::Infallible>::Continue(()) = each(items, work, |made| {
@@ -16,8 +16,8 @@ pub fn map<T: Sync, R: Send>(items: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<
     all
 }
 
-/// Hands what `work` makes of each item to `take`, in the order of the items, until `take` breaks
-/// off. As many are under way at once as there are processors.
+/// Applies `work` to the items in parallel, one thread per core, and passes the results to `take`
+/// in item order until it breaks.
 pub fn each<T: Sync, R: Send, B>(
     items: &[T],
     work: impl Fn(&T) -> R + Sync,

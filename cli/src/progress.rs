@@ -12,16 +12,16 @@ use hashslot_core::world::forming::Forming;
 
 use crate::terminal::{Terminal, harmless};
 
-/// The line appears after this much silence.
+/// How long a command must be silent before the progress line appears.
 const DELAY: Duration = Duration::from_secs(1);
 const INTERVAL: Duration = Duration::from_millis(200);
 
 #[derive(Debug)]
 struct Line {
-    /// When the command last printed or read something. `None` while it is not working.
+    /// When the command last printed or read something. `None` while the line is disabled.
     quiet_since: Option<Instant>,
     status: String,
-    /// Goes before `status` while a cluster forms.
+    /// Replaces `status` while a cluster is forming.
     forming: String,
     is_drawn: bool,
 }
@@ -47,7 +47,7 @@ impl Line {
 
     fn draw(&mut self, text: &str) {
         if self.is_drawn || !text.is_empty() {
-            // The results do not depend on this line.
+            // Ignore errors: the progress line is cosmetic.
             let _ = write!(io::stderr(), "\r\x1b[K{text}");
         }
         self.is_drawn = !text.is_empty();
@@ -71,19 +71,19 @@ pub fn start() {
     });
 }
 
-/// Erases the line for good: the command ends, or from now on only waits for others.
+/// Erases and disables the progress line, when the command ends or starts waiting indefinitely.
 pub fn stop() {
     let mut line = line();
     line.draw("");
     line.quiet_since = None;
 }
 
-/// Says what the command is doing; empty if it does not tell.
+/// Sets the status text of the progress line. An empty string restores the default.
 pub fn set(status: impl Into<String>) {
     line().status = status.into();
 }
 
-/// Listens to the core while a cluster forms.
+/// The callback that shows cluster formation progress on the line.
 pub fn on_forming(forming: Forming) {
     line().forming = if forming == Forming::Over { String::new() } else { forming.to_string() };
 }
@@ -97,7 +97,7 @@ pub(crate) fn hidden<T>(print: impl FnOnce() -> T) -> T {
     printed
 }
 
-/// Runs `read`, which waits for input. That is no work, and shows no line.
+/// Runs `read`, which blocks on user input, with the progress line disabled.
 pub fn waiting<T>(read: impl FnOnce() -> T) -> T {
     let was_working = line().quiet_since.is_some();
     stop();

@@ -1,7 +1,7 @@
-//! Prose for a terminal: Markdown as lines that fit, with light styling.
+//! Renders Markdown for a terminal, with word wrapping and light styling.
 //!
-//! Text becomes words, each of pieces that look alike (`**FAIL**.` is one word of two pieces), and
-//! words fill lines. Without colours code keeps its backticks, so that nothing is lost.
+//! Text is split into words, each made of uniformly styled pieces (`**FAIL**.` is one word of two
+//! pieces), and the words fill lines. Without colours, inline code keeps its backticks.
 
 use hashslot_core::lab::Shelf;
 use hashslot_core::lesson::{Colour, Inline, Markdown, Node};
@@ -10,13 +10,13 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::terminal::{Ink, Terminal, harmless};
 
-/// What cannot be torn apart at the end of a line.
+/// A run of text that is never split across lines.
 #[derive(Default)]
 struct Word {
     pieces: Vec<(Ink, String)>,
-    /// The line ends after it, full or not.
+    /// Whether a hard line break follows.
     is_last: bool,
-    /// No space comes before it: it continues Chinese or Japanese text.
+    /// Whether it continues Chinese or Japanese text, and so has no space before it.
     is_joined: bool,
 }
 
@@ -34,30 +34,31 @@ impl Word {
     }
 }
 
-/// What stands before the lines of a paragraph.
+/// The prefixes of a paragraph's first and subsequent lines.
 #[derive(Clone, Copy)]
 struct Lead<'a> {
     first: &'a str,
     other: &'a str,
 }
 
-/// Markdown as lines, a blank one between blocks.
+/// Renders Markdown as wrapped lines, with a blank line between blocks.
 pub fn lines(markdown: &Markdown, terminal: &Terminal) -> Vec<String> {
     nodes_lines(&markdown.nodes, terminal, "")
 }
 
-/// A sentence as lines, each after `lead`.
+/// Wraps plain text, prefixing every line with `lead`.
 pub fn sentence(text: &str, terminal: &Terminal, lead: &str) -> Vec<String> {
     hanging(text, terminal, lead, lead)
 }
 
-/// A sentence as lines, the first one after `first`, the others after `other`.
+/// Wraps plain text, prefixing the first line with `first` and the rest with `other`.
 pub fn hanging(text: &str, terminal: &Terminal, first: &str, other: &str) -> Vec<String> {
     let inlines = [Inline::Text(text.to_owned())];
     fill(&inlines, Ink::Plain, terminal, Lead { first, other })
 }
 
-/// Markdown of one paragraph, as in a question or an option, after leads.
+/// Renders short Markdown, such as a question or an option, prefixing the first line with `first`
+/// and the rest with `other`.
 pub fn paragraph(md: &Markdown, terminal: &Terminal, first: &str, other: &str) -> Vec<String> {
     match md.nodes.as_slice() {
         [Node::Paragraph(inlines)] => fill(inlines, Ink::Plain, terminal, Lead { first, other }),
@@ -121,7 +122,7 @@ fn list_lines(
     lines
 }
 
-/// The cells of a table side by side; rows that are too wide are the reader's to scroll.
+/// Renders a table in aligned columns. Rows wider than the terminal are not wrapped.
 fn table_lines(rows: &[Vec<Vec<Inline>>], terminal: &Terminal, lead: &str) -> Vec<String> {
     let cell = |inlines: &Vec<Inline>| {
         let words = words_of(inlines, Ink::Plain, terminal);
@@ -150,7 +151,7 @@ fn table_lines(rows: &[Vec<Vec<Inline>>], terminal: &Terminal, lead: &str) -> Ve
     rows.iter().map(line).collect()
 }
 
-/// Fills lines with words.
+/// Wraps inline content to the terminal width.
 fn fill(inlines: &[Inline], ink: Ink, terminal: &Terminal, lead: Lead) -> Vec<String> {
     let mut lines = Vec::new();
     let (mut line, mut width) = (lead.first.to_owned(), lead.first.width());
@@ -224,7 +225,7 @@ fn add_inlines(inlines: &[Inline], ink: Ink, terminal: &Terminal, words: &mut Ve
     }
 }
 
-/// Adds a text to the last word, and more words after each space and between CJK letters.
+/// Appends text to the last word, starting a new word after each space and between CJK letters.
 fn add_text(text: &str, ink: Ink, words: &mut Vec<Word>) {
     for (index, part) in text.split([' ', '\n', '\t']).enumerate() {
         if index > 0 {
@@ -251,7 +252,8 @@ fn add_piece(text: &str, ink: Ink, words: &mut [Word]) {
     }
 }
 
-/// No line begins with punctuation, or ends with an opening bracket.
+/// Whether a line may break between two CJK characters: never before punctuation or after an
+/// opening bracket.
 fn may_break(before: char, after: char) -> bool {
     is_cjk(before) && is_cjk(after) && after.is_alphabetic() && !"（［「『【《〈".contains(before)
 }

@@ -6,11 +6,13 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use hashslot_core::node::Version;
 use time::OffsetDateTime;
 
-/// The release lines of one server, as its makers published them in December 2026.
+/// The support schedule of a server's release lines, as published by its maintainers in
+/// December 2026.
 struct Schedule {
     /// The ISO date or month from which a line gets no security fixes.
     ends: &'static [((u32, u32), &'static str)],
-    /// This line and later ones have no end yet. Earlier ones without a date ended long ago.
+    /// The oldest line that has no end date yet. Earlier lines without a date are no longer
+    /// supported.
     current: (u32, u32),
 }
 
@@ -48,7 +50,8 @@ pub struct Release {
 }
 
 impl Release {
-    /// Reads what INFO says of the server. Valkey names a version of Redis, too.
+    /// Parses `INFO server`. `valkey_version` takes precedence, because Valkey also reports a
+    /// `redis_version`.
     pub fn read(info: &str) -> Release {
         let field = |name: &str| {
             let mut lines = info.lines().filter_map(|line| line.trim_end().split_once(':'));
@@ -62,13 +65,13 @@ impl Release {
         }
     }
 
-    /// The first two numbers of the version.
+    /// Returns the major and minor version.
     pub fn line(&self) -> (u32, u32) {
         let mut numbers = self.version.split('.').map(|part| part.parse().unwrap_or(0));
         (numbers.next().unwrap_or(0), numbers.next().unwrap_or(0))
     }
 
-    /// Why this release gets no security fixes on an ISO date; `None` if it gets them.
+    /// Returns a message if this release gets no security fixes on the ISO date `date`.
     pub fn end_of_life(&self, date: &str) -> Option<String> {
         let schedule = if self.is_valkey { VALKEY } else { REDIS };
         match schedule.ends.iter().find(|(line, _)| *line == self.line()) {
@@ -77,7 +80,7 @@ impl Release {
         }
     }
 
-    /// The simulated server whose rules are nearest to those of this one.
+    /// Returns the simulated profile closest to this release.
     ///
     /// Redis 7.2 added shard ids and the gossip of CLUSTER FORGET, and Valkey 7.2 is its fork. Both
     /// are therefore nearer to Redis 8.0 than to Redis 7.0 or Valkey 8.1.

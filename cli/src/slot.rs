@@ -1,4 +1,4 @@
-//! `hashslot slot KEY...`: which hash slot a key is in, and which part of it decides.
+//! `hashslot slot KEY...`: prints the hash slot and hash tag of keys.
 
 use std::ffi::OsString;
 use std::io::{self, Write};
@@ -31,7 +31,7 @@ pub struct SlotArgs {
     json: bool,
 }
 
-/// Where one key lives.
+/// A key with its slot and hash tag.
 #[derive(Debug, PartialEq, Serialize)]
 struct Row {
     key: String,

@@ -1,4 +1,4 @@
-//! Does a study of the core on all processors, and says how far it is.
+//! Runs a study from the core crate on all CPU cores, with progress output.
 
 use std::ffi::OsString;
 use std::ops::ControlFlow;
@@ -16,12 +16,12 @@ use crate::lessons::read_lesson;
 use crate::parallel;
 use crate::terminal::harmless;
 
-/// Does a study to its end.
+/// Runs a study to completion.
 pub fn complete(study: &mut impl Study) -> Result<(), Failure> {
     pursue(study, |_| Ok(ControlFlow::Continue(())))
 }
 
-/// The same; after each job, `look` may print something, or end the work.
+/// Runs a study, calling `look` after each job. The callback may print results or stop the study.
 pub fn pursue<S: Study>(
     study: &mut S,
     mut look: impl FnMut(&mut S) -> Result<ControlFlow<()>, Failure>,
@@ -51,7 +51,7 @@ pub fn pursue<S: Study>(
     ended
 }
 
-/// A lesson or a saved run, played to its end.
+/// Plays a lesson or a saved run to its end and returns the session.
 pub fn played(name: &OsString) -> Result<Session, Failure> {
     let path = Path::new(name);
     if !path.is_file() || holds_other(path, RUN_LEAD) {
@@ -65,7 +65,7 @@ pub fn played(name: &OsString) -> Result<Session, Failure> {
     Ok(session)
 }
 
-/// The text of a file, however it was saved.
+/// Reads a text file in any supported encoding.
 pub fn read_text(path: &Path) -> Result<String, Failure> {
     let bytes = std::fs::read(path).map_err(|error| unreadable(path, &error))?;
     Ok(Document::read(&bytes).map_err(|why| unreadable(path, &why))?.text.into_owned())
@@ -75,7 +75,7 @@ pub fn unreadable(path: &Path, why: &dyn std::fmt::Display) -> Failure {
     Failure::usage(harmless(&format!("{} cannot be read: {why}", path.display())))
 }
 
-/// Refuses a file for a table, if it holds anything but an older table with the same columns.
+/// Fails if `path` holds anything other than an older CSV table with the same columns.
 pub fn check_csv(path: Option<&Path>, table: &str) -> Result<(), Failure> {
     let columns = table.lines().next().unwrap_or_default();
     match path.filter(|path| holds_other(path, columns)) {
@@ -87,7 +87,7 @@ pub fn check_csv(path: Option<&Path>, table: &str) -> Result<(), Failure> {
     }
 }
 
-/// Writes a table, if a file is named for it.
+/// Writes a CSV table to `path`, if one is given.
 pub fn save_csv(path: Option<&Path>, table: &str) -> Result<(), Failure> {
     let Some(path) = path else { return Ok(()) };
     replace(path, table.as_bytes()).map_err(|error| {

@@ -1,37 +1,37 @@
-//! The terminal: whether it shows colours, and how wide it is.
+//! Terminal capabilities: colour support and width.
 //!
-//! Colours are for people: they are left out in a pipe, in a file, and where NO_COLOR is set to
-//! anything but nothing (<https://no-color.org>). They only repeat what the words say.
+//! Colours are disabled for pipes and files, and if NO_COLOR is non-empty (<https://no-color.org>).
+//! They never carry information that the text lacks.
 
 use std::env;
 use std::io::{self, IsTerminal};
 
 use hashslot_core::lesson::Colour;
 
-/// No line of prose is longer, however wide the window is.
+/// Maximum width of prose, however wide the window is.
 const WIDTH_MAX: usize = 100;
 const WIDTH_MIN: usize = 30;
-/// In a pipe or a file.
+/// The width used for a pipe or a file.
 const WIDTH_DEFAULT: usize = 80;
 
-/// Where text goes.
+/// The colour support and width of an output stream.
 #[derive(Clone, Copy, Debug)]
 pub struct Terminal {
     pub colour: Colour,
-    /// In columns.
+    /// The line width, in columns.
     pub width: usize,
 }
 
-/// How a piece of text looks.
+/// The style of a piece of terminal text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ink {
     Plain,
     Title,
     Strong,
     Emphasis,
-    /// What one types or reads literally.
+    /// Literal input or output.
     Code,
-    /// What matters less.
+    /// Less important text.
     Dim,
     Good,
     Bad,
@@ -76,18 +76,18 @@ impl Terminal {
     }
 }
 
-/// Takes out what a terminal would obey rather than show.
+/// Replaces control characters other than tab with U+FFFD, so that the text is safe to print.
 pub fn harmless(text: &str) -> String {
     text.chars().map(|c| if c.is_control() && c != '\t' { '\u{fffd}' } else { c }).collect()
 }
 
-/// A URL or an address for a message: without its user and password.
+/// Removes the user name and password from a URL or an address, for use in messages.
 pub fn without_credentials(text: &str) -> String {
     let (scheme, rest) = text.split_at(text.find("://").map_or(0, |at| at + 3));
     let is_port = |it: &str| it.split('/').next().is_some_and(|it| it.parse::<u16>().is_ok());
     match (rest.rsplit_once('@'), rest.rsplit_once(':')) {
         (Some((_, place)), _) => format!("{scheme}{place}"),
-        // The host may be missing, and this a password.
+        // If the host is missing, the part after the colon may be a password.
         (None, Some((first, last))) if !scheme.is_empty() && !is_port(last) => {
             format!("{scheme}{first}:...")
         }

@@ -17,7 +17,7 @@ use tokio_rustls::rustls::{RootCertStore, SignatureScheme};
 
 use crate::file::shown;
 
-/// Fails on a processor that lacks an instruction of the TLS library, which would panic there.
+/// Fails if the CPU lacks an instruction that the TLS library requires; the library would panic.
 pub fn check_processor() -> io::Result<()> {
     #[cfg(target_arch = "x86_64")]
     let features = [
@@ -55,7 +55,7 @@ pub fn provider() -> io::Result<Arc<CryptoProvider>> {
     check_processor().map(|()| Arc::new(rustls_graviola::default_provider()))
 }
 
-/// The configuration of a client; `identity` is its certificate and key.
+/// Builds a TLS client configuration. `identity` holds the paths of the client certificate and key.
 ///
 /// With an `authority`, any certificate that it signed is accepted under any name, as in redis-cli:
 /// nodes are reached by IP addresses that their certificates seldom list. Without one, the system's
@@ -99,7 +99,8 @@ fn unreadable(path: &Path, why: &dyn std::fmt::Display) -> io::Error {
     io::Error::other(format!("{} cannot be used: {why}; name a file in PEM form", shown(path)))
 }
 
-/// Accepts the certificates of a file, and those that they signed.
+/// A verifier that accepts the certificates in a CA file and those they signed, without checking
+/// the host name.
 #[derive(Debug)]
 struct PrivateAuthority {
     listed: Vec<CertificateDer<'static>>,

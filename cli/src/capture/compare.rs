@@ -11,14 +11,15 @@ use super::snapshot::{Snapshot, VALIDITY_FACTOR, View, unassigned_slots};
 
 /// The result of a capture, as sentences for the user.
 pub struct Report {
-    /// The faults of the real cluster that the lesson has, too.
+    /// Faults of the real cluster that the lesson reproduces.
     pub reproduced: Vec<String>,
     pub not_reproduced: Vec<String>,
     pub unchecked: Vec<String>,
 }
 
 impl Report {
-    /// `lab_ids` are the ids with which the simulated nodes started, in the order of the layout.
+    /// Compares the snapshot with the simulated view `lab`. `lab_ids` are the initial node IDs of
+    /// the simulated nodes, in layout order.
     pub fn new(snapshot: &Snapshot, layout: &Layout, lab: &View, lab_ids: &[NodeId]) -> Report {
         let real_ids: Vec<NodeId> = layout.rows.iter().map(|row| row.id).collect();
         let lab = properties(lab, lab_ids);
@@ -66,7 +67,7 @@ impl Report {
         }
     }
 
-    /// Every sentence with its label.
+    /// Returns every sentence of the report, prefixed with its category.
     pub fn lines(&self) -> impl Iterator<Item = String> {
         let groups = [
             ("Reproduced", &self.reproduced),
@@ -83,7 +84,7 @@ impl Report {
 struct Property {
     name: String,
     value: String,
-    /// Whether a healthy cluster has another value.
+    /// Whether the value differs from that of a healthy cluster.
     is_fault: bool,
 }
 
@@ -125,7 +126,7 @@ fn properties(view: &View, ids: &[NodeId]) -> Vec<Property> {
     all
 }
 
-/// The flags of a row, with the role first.
+/// Joins a node's flags with commas: `myself` first, then the role, then the rest.
 fn flags(row: &Row) -> String {
     let mut flags: Vec<&str> = row.flags.iter().map(String::as_str).collect();
     flags.sort_by_key(|flag| (*flag != "myself", !["master", "slave"].contains(flag)));

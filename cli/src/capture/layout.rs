@@ -1,4 +1,4 @@
-//! The mapping between the rows of a real table of nodes and the ports of the lesson.
+//! The mapping from a real cluster's `CLUSTER NODES` entries to the ports of the lesson.
 
 use hashslot::live::{Row, Topology};
 use hashslot_core::lesson::Stage;
@@ -10,9 +10,9 @@ use crate::failure::Failure;
 
 pub struct Layout<'a> {
     pub shape: Shape,
-    /// The rows in the order of `shape.nodes`, without those in handshake.
+    /// The `CLUSTER NODES` entries in the order of `shape.nodes`, excluding nodes in handshake.
     pub rows: Vec<&'a Row>,
-    /// The index of the node that was asked.
+    /// The index in `rows` of the queried node.
     pub myself: usize,
 }
 
@@ -52,8 +52,9 @@ impl<'a> Layout<'a> {
         (0..self.rows.len()).filter(|&index| filter(self.rows[index])).collect()
     }
 
-    /// The live replicas of FAIL masters with slots, each with its master. Without `nofailover`,
-    /// the table does not tell why they have not taken over.
+    /// Returns `(replica, master)` indices for each live replica, without `nofailover`, whose
+    /// master is in FAIL and owns slots. `CLUSTER NODES` does not show why these have not failed
+    /// over.
     pub fn stuck_replicas(&self) -> Vec<(usize, usize)> {
         let candidates = self.select(|row| !row.has("fail") && !row.has("nofailover"));
         let with_master = |replica: usize| {
@@ -65,12 +66,12 @@ impl<'a> Layout<'a> {
     }
 }
 
-/// The port in the lesson of the node with this index.
+/// Returns the lesson port of the node at `index`.
 pub fn port(index: usize) -> usize {
     usize::from(Stage::FIRST_PORT) + index
 }
 
-/// The rows of nodes that are being met.
+/// Returns the entries of nodes that are in handshake.
 pub fn handshakes(table: &Topology) -> impl Iterator<Item = &Row> {
     table.rows.iter().filter(|row| row.has("handshake"))
 }

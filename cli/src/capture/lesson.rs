@@ -1,4 +1,4 @@
-//! The lesson of a captured cluster: its steps are played, and the result is checked.
+//! Generates the lesson for a captured cluster, runs its steps and verifies the result.
 
 use hashslot::lessons::with_output;
 use hashslot::live::{Endpoint, Row, Topology};
@@ -16,7 +16,7 @@ use crate::failure::Failure;
 
 const FENCE: &str = "```lab\n";
 
-/// The text of the lesson, and how it compares with the real cluster.
+/// Returns the lesson text and a report of how it compares with the real cluster.
 pub fn write(snapshot: &Snapshot) -> Result<(String, Report), Failure> {
     let layout = Layout::new(snapshot)?;
     let head = front_matter(&layout.shape);
@@ -52,13 +52,13 @@ fn front_matter(shape: &Shape) -> String {
 struct Played {
     /// The live blocks of the lesson with their output, and the prose between them.
     blocks: String,
-    /// The view of the asked node at the end of the lesson.
+    /// The view of the queried node at the end of the lesson.
     view: View,
-    /// The ids with which the nodes started.
+    /// The initial node IDs.
     ids: Vec<NodeId>,
 }
 
-/// Plays the steps. The view is read from the output, so it is what the lesson itself shows.
+/// Runs the steps. The view is parsed from their output, so it matches what the lesson shows.
 fn play(head: &str, steps: &[String], myself: usize) -> Result<Played, Failure> {
     let mut text = head.to_owned();
     if !steps.is_empty() {
@@ -70,7 +70,7 @@ fn play(head: &str, steps: &[String], myself: usize) -> Result<Played, Failure> 
         "\nSee what {myself} knows. Then break or repair something.\n\n\
          {FENCE}{myself}> CLUSTER NODES\n```\n"
     );
-    // This block is cut off again.
+    // This block only supplies the view; it is removed from the lesson below.
     text += &format!("{FENCE}{myself}> CLUSTER INFO\n{myself}> INFO replication\n```\n");
     let text = with_output(&text)?;
     let read = || {
@@ -124,7 +124,7 @@ fn introduction(snapshot: &Snapshot, layout: &Layout, report: &Report) -> String
     text
 }
 
-/// Where clients find a node.
+/// Formats the client address of a node, with its TLS port if it has one.
 fn address(row: &Row, tls_port: Option<u16>) -> String {
     if row.has("noaddr") {
         return "no address".to_owned();

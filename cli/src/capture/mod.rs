@@ -1,8 +1,8 @@
-//! `hashslot capture HOST:PORT`: a lesson that begins with the cluster of a real node.
+//! `hashslot capture HOST:PORT`: generates a lesson that starts from the state of a real cluster.
 //!
-//! One node is asked, and only for what it knows: the others need not be in reach. `snapshot`
-//! reads that, `layout` maps it to ports, `steps` recreates its faults, `lesson` plays them, and
-//! `compare` names every difference that remains.
+//! Only one node is queried, for its own view, so the others need not be reachable. The view is
+//! mapped to lesson ports, its faults are recreated by steps, and the result is compared with the
+//! original to list every remaining difference.
 
 mod compare;
 mod layout;
@@ -73,7 +73,7 @@ pub fn run(args: &CaptureArgs) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Text from the server as a Markdown code span, which is also safe in a table and a terminal.
+/// Formats server-supplied text as a Markdown code span that is safe in a table and in a terminal.
 fn quoted(text: &str) -> String {
     format!("`{}`", harmless(text).replace(['`', '|'], "?"))
 }

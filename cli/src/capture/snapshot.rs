@@ -10,7 +10,7 @@ use crate::release::Release;
 
 /// Redis's default `cluster-node-timeout`.
 const DEFAULT_NODE_TIMEOUT: Span = Span::from_secs(15);
-/// How often the state is read if the table of nodes changes in the meantime.
+/// Maximum number of reads if `CLUSTER NODES` keeps changing while the state is read.
 const READS_MAX: usize = 5;
 
 const NODE_TIMEOUT: &str = "cluster-node-timeout";
@@ -25,7 +25,7 @@ const COPIED: [(&str, &str); 5] = [
     ("cluster-migration-barrier", "1"),
 ];
 
-/// A node that answers commands. An error is the reason why it did not.
+/// A node that can be queried. An `Err` holds the reason why a command failed.
 pub trait Source {
     fn text(&mut self, command: &[&str]) -> Result<String, String>;
     fn list(&mut self, command: &[&str]) -> Result<Vec<String>, String>;
@@ -41,7 +41,7 @@ impl Source for Line {
     }
 }
 
-/// What a real or a simulated node reports.
+/// The cluster state reported by one real or simulated node.
 pub struct View {
     pub table: Topology,
     /// `cluster_state`: `ok` or `fail`.
@@ -59,12 +59,12 @@ pub struct Snapshot {
     pub tls_port: Option<u16>,
     /// Whether the node is a replica that has had no link to its master since it started.
     pub was_never_linked: bool,
-    /// What could not be read, each with the reason.
+    /// The parts that could not be read, each with the reason.
     pub unchecked: Vec<String>,
 }
 
 impl Snapshot {
-    /// Fails only if the table of nodes cannot be read.
+    /// Queries the node. Fails only if `CLUSTER NODES` cannot be read.
     pub fn read(source: &mut impl Source) -> Result<Snapshot, String> {
         let mut unchecked = Vec::new();
         let mut table = read_table(source)?;
@@ -138,7 +138,7 @@ impl Snapshot {
             match value(name) {
                 Some(value) if value == default => {}
                 Some(value) => self.settings.push((name, value.clone())),
-                // Only this value explains a cluster that is up with slots that nobody serves.
+                // Only `no` explains a cluster that is up while some slots are not served.
                 None if name == FULL_COVERAGE && self.is_up_without_coverage() => {
                     self.settings.push((name, "no".to_owned()));
                 }
@@ -169,7 +169,7 @@ pub fn unassigned_slots(table: &Topology) -> u32 {
     16_384_u32.saturating_sub(table.slot_count())
 }
 
-/// A field of INFO or CLUSTER INFO.
+/// Returns the value of a field in an `INFO` or `CLUSTER INFO` reply.
 pub fn field(info: &str, name: &str) -> Option<String> {
     let mut fields = info.lines().filter_map(|line| line.trim_end().split_once(':'));
     fields.find(|(known, _)| *known == name).map(|(_, value)| value.to_owned())
@@ -197,7 +197,7 @@ fn without_times(table: &Topology) -> BTreeMap<String, Row> {
     table.rows.iter().map(entry).collect()
 }
 
-/// The sentence that says why a reply has no value for `name`.
+/// Returns a sentence explaining why `reply` has no value for `name`.
 fn reason<T>(reply: &Result<T, String>, name: &str) -> String {
     match reply {
         Ok(_) => format!("Reason: the node shows no {name}."),

@@ -1,12 +1,12 @@
-//! The steps that bring the simulated cluster into the state that the asked node reports.
+//! The steps that bring the simulated cluster into the state that the queried node reports.
 //!
-//! A table of nodes shows effects, so the steps are one possible cause. They need not succeed:
+//! `CLUSTER NODES` shows only effects, so the steps are one possible cause. They need not succeed:
 //! `compare` checks the result. The order matters, because FAIL needs a majority of live masters:
 //!
 //! 1. Build the cluster, unless the front matter can describe it. Copy settings and open slots.
 //! 2. Stop the FAIL nodes. Restart their replicas, which then cannot start an election.
 //! 3. Make the PFAIL nodes unreachable.
-//! 4. Add what takes no node timeout: `noaddr`, closed links and handshakes.
+//! 4. Add the faults that need no node timeout: `noaddr`, closed links and handshakes.
 
 use hashslot::live::Row;
 use hashslot_core::words::Span;
@@ -17,20 +17,20 @@ use super::snapshot::{FULL_COVERAGE, Snapshot, VALIDITY_FACTOR, unassigned_slots
 
 /// The longest wait that a step may have.
 const WAIT_MAX: Span = Span::from_secs(3_600);
-/// Long enough for every node to reconnect, which it tries every 100 ms. It ends between two
-/// tries, because a link counts as connected during a try.
+/// Long enough for every node to reconnect, which it attempts every 100 ms. The wait ends between
+/// two attempts, because a link counts as connected during an attempt.
 const RECONNECT: Span = Span::from_millis(250);
 
 /// How a node becomes PFAIL without becoming FAIL.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Pfail {
-    /// It stops. Works if too few masters remain to agree on FAIL.
+    /// Stop the node. Works if too few masters remain to agree on FAIL.
     Stop,
-    /// It is cut off from the asked node only.
+    /// Partition the node from the queried node only.
     Cut,
 }
 
-/// The lists of steps that are worth trying, the most promising one first.
+/// Returns candidate step sequences, the most promising first.
 pub fn candidates(snapshot: &Snapshot, layout: &Layout) -> Vec<Vec<String>> {
     let is_down = |row: &Row| row.has("fail") || row.has("fail?");
     let live = layout.select(|row| reports_failures(layout, row) && !is_down(row)).len();
@@ -83,7 +83,7 @@ impl Script<'_> {
         self.steps.push(format!("$ config {} {name} {value}", port(node)));
     }
 
-    /// Waits for as long as news can take to reach all nodes.
+    /// Adds a `run until` step whose timeout is long enough for gossip to reach all nodes.
     fn wait_until(&mut self, condition: &str) {
         let limit = (self.snapshot.node_timeout * 3).clamp(Span::from_secs(60), WAIT_MAX);
         self.steps.push(format!("$ run until {condition} within {limit}"));
@@ -154,7 +154,8 @@ impl Script<'_> {
         }
     }
 
-    /// Returns the nodes that are left for PFAIL, with the FAIL nodes that the majority needs.
+    /// Adds the steps that put nodes into FAIL. Returns the nodes to make PFAIL, including the FAIL
+    /// nodes that had to stay up to form a majority.
     fn mark_fail(&mut self) -> Vec<usize> {
         let (snapshot, layout, myself) = (self.snapshot, self.layout, self.myself());
         let reporters = layout.select(|row| reports_failures(layout, row));
@@ -192,7 +193,7 @@ impl Script<'_> {
             match (pfail, self.layout.rows[node].is_connected) {
                 (Pfail::Stop, _) => self.stop(node),
                 (Pfail::Cut, true) => self.verb(&format!("cut {myself} <->"), node),
-                // A cut would also hide the end of the connection.
+                // A partition would also hide that the connection was closed.
                 (Pfail::Cut, false) => {
                     for kind in ["ping", "pong"] {
                         self.steps.push(format!("$ drop {kind} {} -> {myself}", port(node)));
@@ -229,7 +230,7 @@ impl Script<'_> {
         if layout.rows.iter().any(|row| !row.is_connected || is_marked(row)) {
             self.steps.push(format!("$ run {last_wait}"));
         }
-        // The new node must not feed a replica that has no link in the real cluster.
+        // The new node must not replicate to a replica whose link is down in the real cluster.
         let master = layout.shape.nodes[layout.myself].master;
         let is_link_down = snapshot.view.master_link.as_deref() == Some("down");
         if let Some(master) = master.filter(|node| is_link_down && replaced.contains(node)) {

@@ -1,4 +1,4 @@
-//! Captures from fixed tables of nodes.
+//! Tests of `hashslot capture` against fixed `CLUSTER NODES` replies.
 
 use hashslot::lessons::with_output;
 
@@ -70,7 +70,7 @@ impl Mock {
         (lesson, report)
     }
 
-    /// Captures a state that must be reproduced whole.
+    /// Captures the state, asserts that it is fully reproduced, and returns the lesson.
     fn reproduce(self) -> String {
         let (lesson, report) = self.capture();
         assert!(report.not_reproduced.is_empty() && !lesson.contains("(refused)"), "{lesson}");
@@ -100,7 +100,7 @@ fn play(lesson: &str) -> String {
     with_output(lesson).unwrap_or_else(|failure| panic!("{failure}"))
 }
 
-/// What further steps print after the lesson.
+/// Appends `steps` to the lesson, runs it, and returns the appended block with its output.
 fn continued(lesson: &str, steps: &str) -> String {
     play(&format!("{lesson}\n```lab\n{steps}\n```\n"))[lesson.len()..].to_owned()
 }

@@ -1,15 +1,16 @@
-//! The security checklist, as lesson 22 has it.
+//! The security checklist of lesson 22.
 
 use std::net::IpAddr;
 
 use super::node::{Known, Node, User};
 use crate::release;
 
-/// Something that should be so.
+/// One item of the security checklist.
 pub struct Item {
     pub title: &'static str,
     pub remedy: &'static str,
-    /// Why it is not so on a node, if it is not; an error if that cannot be told.
+    /// Checks a node: `Some(reason)` if it fails the item, `None` if it passes, `Err` if that
+    /// cannot be determined.
     pub open: fn(&Node) -> Known<Option<String>>,
 }
 
@@ -75,7 +76,8 @@ pub const ITEMS: &[Item] = &[
         title: "Ordinary users cannot send KEYS, FLUSHALL, FLUSHDB, CONFIG, DEBUG or SHUTDOWN.",
         remedy: "ACL SETUSER NAME -@dangerous",
         open: |node| {
-            // Somebody has to look after the cluster: whoever asks, unless that is everybody.
+            // The logged-in user is taken to be the administrator and is exempt, unless it is
+            // `default`.
             let asker = node.asker.as_ref()?;
             let is_ordinary = |user: &&User| user.name == "default" || user.name != *asker;
             let mut told = Vec::new();
@@ -143,12 +145,12 @@ fn names<'a>(users: impl Iterator<Item = &'a User>, do_what: &str) -> Option<Str
     (!names.is_empty()).then(|| format!("{} {do_what}", names.join(", ")))
 }
 
-/// The addresses on which a node listens that are not private ones.
+/// Returns the non-private addresses in a `bind` setting, or `None` if all are private.
 fn open_places(bind: &str) -> Option<String> {
     if bind.trim().is_empty() {
         return Some("all addresses".to_owned());
     }
-    // A minus sign says that the address may be missing.
+    // A leading `-` marks an address as optional.
     let places = bind.split_whitespace().map(|place| place.trim_start_matches('-'));
     let open: Vec<&str> = places.filter(|place| !is_private(place)).collect();
     (!open.is_empty()).then(|| open.join(" "))

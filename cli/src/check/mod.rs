@@ -1,6 +1,6 @@
-//! `hashslot check HOST:PORT`: which items of the security checklist are open on a cluster.
+//! `hashslot check HOST:PORT`: audits a cluster against the security checklist.
 //!
-//! It asks every node, and only reads settings. What a firewall does cannot be seen from there.
+//! Queries every node, and only reads settings. Firewall rules are not visible this way.
 //!
 //! | file | concern |
 //! |---|---|
@@ -55,13 +55,13 @@ pub struct CheckArgs {
     json: bool,
 }
 
-/// An item of the checklist, and where it is open.
+/// The result of one checklist item, with the nodes that fail it.
 #[derive(Debug, Serialize)]
 struct Found {
     item: usize,
     title: &'static str,
     open: Vec<Open>,
-    /// Where the item could not be checked.
+    /// The nodes on which the item could not be checked.
     unchecked: Vec<Open>,
     remedy: &'static str,
 }
@@ -94,7 +94,7 @@ pub fn run(args: &CheckArgs) -> Result<(), Failure> {
     }
 }
 
-/// What all nodes of the cluster say; or the one, if it is in none.
+/// Queries every node of the cluster, or only the given server if cluster mode is disabled.
 fn ask_all(remote: &Remote) -> Result<Vec<Node>, Trouble> {
     let mut line = remote.open()?;
     let mut nodes = vec![Node::ask(&mut line)?];
@@ -143,7 +143,8 @@ impl Report {
         }
     }
 
-    /// How many items are open, and how many others could not be checked on every node.
+    /// Returns the number of failed items, and of other items that could not be checked on every
+    /// node.
     fn counts(&self) -> (usize, usize) {
         let open = self.items.iter().filter(|it| !it.open.is_empty()).count();
         (open, self.items.iter().filter(|it| it.is_notable()).count() - open)
@@ -185,7 +186,7 @@ impl Found {
     }
 }
 
-/// Each reason with its nodes.
+/// Groups node addresses by reason.
 fn by_reason(list: &[Open]) -> Vec<(&str, Vec<&str>)> {
     let mut reasons: Vec<(&str, Vec<&str>)> = Vec::new();
     for open in list {

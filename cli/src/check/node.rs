@@ -1,4 +1,4 @@
-//! What a node says of its settings and its users. Each part may be unknown, with the reason.
+//! The settings and ACL users that a node reports. Each part may be unknown, with the reason.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use crate::release::Release;
 /// A value, or why it could not be read.
 pub type Known<T> = Result<T, String>;
 
-/// What ordinary users should not be able to run, each as a call for ACL DRYRUN.
+/// Commands that ordinary users should not be able to run, as arguments for `ACL DRYRUN`.
 const DANGEROUS: [&[&str]; 6] = [
     &["KEYS", "*"],
     &["FLUSHALL"],
@@ -21,26 +21,26 @@ const DANGEROUS: [&[&str]; 6] = [
     &["SHUTDOWN", "NOSAVE"],
 ];
 
-/// A node, as it described itself.
+/// The security-relevant state that a node reported.
 #[derive(Clone, Debug)]
 pub struct Node {
     pub address: String,
     pub is_reached: bool,
-    /// Whether it answered on a connection without TLS.
+    /// Whether the node replied on a connection without TLS.
     pub is_plain: bool,
     pub settings: Known<BTreeMap<String, String>>,
     pub users: Known<Vec<User>>,
-    /// The user that asked.
+    /// The logged-in user (`ACL WHOAMI`).
     pub asker: Known<String>,
     pub release: Known<Release>,
 }
 
-/// A user who can log in.
+/// An enabled ACL user.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct User {
     pub name: String,
     pub needs_password: bool,
-    /// Whether there is nothing that this user may not do.
+    /// Whether the user may run all commands on all keys.
     pub may_all: bool,
     /// The dangerous commands that this user may run.
     pub dangerous: Known<Vec<&'static str>>,
@@ -65,7 +65,7 @@ impl Node {
         Ok(Node { address, is_reached: true, is_plain, settings, users, asker, release })
     }
 
-    /// A node of which nothing is known.
+    /// Creates the entry for an unreachable node: every field is unknown, with the reason `why`.
     pub fn unreached(address: String, why: String) -> Node {
         Node {
             address,
@@ -88,7 +88,8 @@ impl Node {
     }
 }
 
-/// The strings of a reply. The outer error ends the check: no answer, or no login.
+/// Sends a command and returns the strings of its reply. The outer error (no reply, or not
+/// authenticated) aborts the check.
 fn texts(line: &mut Line, words: &[&str]) -> Result<Known<Vec<String>>, Trouble> {
     fn flatten(reply: Reply) -> Vec<String> {
         match reply {
@@ -118,7 +119,7 @@ fn texts(line: &mut Line, words: &[&str]) -> Result<Known<Vec<String>>, Trouble>
 }
 
 fn dangerous(line: &mut Line, user: &str) -> Result<Known<Vec<&'static str>>, Trouble> {
-    // A command that was renamed is an error too, so a harmless one tells whether DRYRUN works.
+    // A renamed command also gives an error, so first probe with PING whether DRYRUN works.
     if let Err(why) = texts(line, &["ACL", "DRYRUN", user, "PING"])? {
         return Ok(Err(why));
     }
@@ -131,7 +132,7 @@ fn dangerous(line: &mut Line, user: &str) -> Result<Known<Vec<&'static str>>, Tr
 }
 
 impl User {
-    /// Reads a line of ACL LIST; nothing of a user who is off.
+    /// Parses a line of `ACL LIST`. Returns `None` for a disabled user.
     fn read(rules: &str) -> Option<User> {
         let words: Vec<&str> = rules.split(' ').collect();
         let has = |word: &str| words.contains(&word);

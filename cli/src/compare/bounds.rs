@@ -1,16 +1,17 @@
-//! Numbers in a log that the rules of the simulator hold in bounds.
+//! Range checks for numbers in log lines.
 //!
-//! Two runs draw different numbers, so a line's numbers are not compared with those of another run,
-//! but with what the rule allows.
+//! Random values differ between runs, so the numbers in a line are checked against the range that
+//! the simulator's rules allow, not against another run.
 
 use hashslot_core::node::Profile;
 
-/// What the line should say, if its numbers are beyond what the rules allow.
+/// Returns a description of the allowed range if a number in the log line is outside it.
 pub fn broken(line: &str, profile: &Profile) -> Option<String> {
     election_delay(line, profile)
 }
 
-/// `Start of election delayed for 791 milliseconds (rank #0, offset 1234).`
+/// Checks the delay in a log line such as `Start of election delayed for 791 milliseconds (rank #0,
+/// offset 1234).`
 fn election_delay(line: &str, profile: &Profile) -> Option<String> {
     let rest = line.strip_prefix("Start of election delayed for ")?;
     let (delay, rest) = rest.split_once(" milliseconds (rank #")?;

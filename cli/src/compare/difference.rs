@@ -1,17 +1,18 @@
-//! Where a real cluster did something that no simulated one did.
+//! Finds behaviour of a real cluster that no simulated run showed.
 //!
-//! The two sides are aligned step by step. What of a step is compared, and by which rule:
-//! 1. What was said: one of the simulated clusters says the very same, now or a little later.
-//! 2. How long a `run until` took: between the shortest and the longest of the simulated ones,
-//!    widened by half of their spread and by [`SLACK`], for a real machine has other work too.
-//! 3. What was logged while time passed: each kind of line occurs in a simulated cluster at that
-//!    step or beside it; and what all of them write, the real one writes too. Which node writes it
-//!    is chance among equals; what each believes is compared by what is seen of it.
-//! 4. The numbers in a line, where the simulator's rules say in which bounds they lie.
-//! 5. What is seen of the nodes: one of the simulated clusters shows the same part, now, a little
-//!    later, or at the step before. A part counts as different only if it stays so for about
-//!    a second: news that is under way is no difference. What comes of a node that was started or
-//!    stopped is seen at the next command, or when time has passed; a real start takes its time.
+//! The recordings are aligned step by step, and each step is compared by these rules:
+//! 1. Replies: at least one simulated cluster gives exactly the same reply, now or slightly later.
+//! 2. The duration of a `run until`: between the shortest and the longest simulated one, widened by
+//!    half of their spread and by [`SLACK`], because a real machine has other load.
+//! 3. Log lines written while time passed: each kind of real line occurs in a simulated cluster at
+//!    that step or an adjacent one, and each kind that all simulated clusters write occurs in the
+//!    real log. Which of several equivalent nodes writes a line is random, so it is ignored; rule 5
+//!    compares each node's view.
+//! 4. Numbers in a log line: within the bounds that the simulator's rules define, if any.
+//! 5. Node views: at least one simulated cluster shows the same value now, slightly later, or at
+//!    the previous step. A value counts as different only if it stays so for about a second, to
+//!    allow for messages in flight. The effect of starting or stopping a node is compared at the
+//!    next command or after time has passed, because a real start is not instant.
 
 use std::collections::BTreeSet;
 
@@ -27,16 +28,17 @@ use super::rules::{Rule, explained_by, likely};
 
 /// How much longer or shorter a step may take on a real machine.
 const SLACK: Span = Span::from_millis(500);
-/// A look at all real nodes may take so long, though what is waited for is true already.
+/// A wait shorter than this counts as instant: polling all real nodes can take this long even if
+/// the condition already holds.
 const NO_TIME: Span = Span::from_millis(200);
-/// News may be under way for so long.
+/// How long a view must stay different to count, to allow for messages in flight.
 const UNDER_WAY: Span = Span::from_millis(900);
-/// As many steps may lie between a kill and the step at whose end its traces are read.
+/// Maximum number of steps between a kill and the step that reads the log lines it caused.
 const KILLS_BEFORE: usize = 2;
-/// As many of the simulator's answers are shown.
+/// Maximum number of distinct simulator results shown for one difference.
 const SHOWN_MAX: usize = 3;
 
-/// What differs.
+/// The kind of observation that differs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Kind {
@@ -46,29 +48,29 @@ pub enum Kind {
     View,
 }
 
-/// Something that the real cluster did and no simulated one.
+/// An observation on the real cluster that no simulated run matched.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Difference {
-    /// Which step it was, from 0.
+    /// The zero-based index of the step.
     pub step: usize,
-    /// Its line in the lesson, from 1; 0 after the last one.
+    /// The step's one-based line in the lesson; 0 for the final wait after the last step.
     pub line: usize,
-    /// The step as it was done.
+    /// The text of the step as executed.
     pub action: String,
     pub kind: Kind,
-    /// Where it was seen.
+    /// Where the difference was observed, such as a node's log or a field of a reply.
     pub place: String,
-    /// What simulated clusters show, each with the number of seeds that do.
+    /// The values in the simulated runs, each with the number of seeds that gave it.
     pub expected: Vec<String>,
     pub observed: String,
-    /// Of a line of a log: when it was written, since the first one of the step.
+    /// For a log line: milliseconds since the first log line of the step.
     pub at_ms: Option<i64>,
     pub rule: &'static Rule,
-    /// Whether the rule says that it may be so.
+    /// Whether `rule` documents this difference as expected.
     pub is_explained: bool,
 }
 
-/// What a difference is made of, before its rule is sought.
+/// A difference with its context, before a rule is assigned to it.
 pub(super) struct Found<'a> {
     pub taken: &'a Taken,
     pub kind: Kind,
@@ -76,15 +78,15 @@ pub(super) struct Found<'a> {
     pub expected: Vec<String>,
     pub observed: String,
     pub at_ms: Option<i64>,
-    /// Whether a cut of one way is in force.
+    /// Whether a one-way partition is in effect.
     pub is_half_cut: bool,
-    /// Whether a node was killed since time passed last.
+    /// Whether a node was killed since time last passed.
     pub is_after_kill: bool,
-    /// The real steps whose logs count with this one.
+    /// The adjacent real steps whose logs are compared together with this one.
     pub beside: Vec<&'a Taken>,
 }
 
-/// All differences, in the order of the steps.
+/// Compares the real recording with the simulated ones and returns all differences in step order.
 pub fn differences(
     real: &Recording,
     simulated: &[Recording],
@@ -139,7 +141,7 @@ struct Sides<'a> {
     real: &'a Recording,
     simulated: &'a [Recording],
     profile: &'a Profile,
-    /// Parts of views that are not compared.
+    /// Parts of node views that are excluded from the comparison.
     leaves_out: &'a [&'a str],
 }
 
@@ -158,7 +160,7 @@ impl<'a> Sides<'a> {
         }
     }
 
-    /// The same step of every simulated cluster.
+    /// Returns step `index` of every simulated recording.
     fn peers(&self, index: usize) -> impl Iterator<Item = &'a Taken> + use<'a> {
         self.simulated.iter().filter_map(move |recording| recording.steps.get(index))
     }
@@ -204,7 +206,7 @@ impl<'a> Sides<'a> {
             beside.iter().flat_map(|&at| self.peers(at)).flat_map(Taken::kinds).collect();
         let mut found = Vec::new();
         let mut told = BTreeSet::new();
-        // A simulated node may write the same just after the end of its record.
+        // A simulated node may write the same line just after its recording ends.
         let is_last = index + 1 == self.real.steps.len();
         let judged_ms = if is_last { (END.millis() - SLACK.millis()) as i64 } else { i64::MAX };
         for logged in taken.came.logged.iter().filter(|logged| logged.at_ms < judged_ms) {
@@ -240,9 +242,9 @@ impl<'a> Sides<'a> {
         steps.iter().any(|taken| matches!(taken.action, Line::Step(Step::Kill(_))))
     }
 
-    /// A step that lets time pass, and those before and after it that do. Between two looks at real
-    /// nodes, several conditions can come true: a step that took no time there says nothing, and
-    /// the next one counts, too.
+    /// Returns step `index` and the adjacent steps that let time pass. Several conditions can
+    /// become true between two polls of real nodes, so a step that took no time extends the window
+    /// to the next one.
     fn beside(&self, index: usize) -> Vec<usize> {
         let taken = |at: &usize| &self.real.steps[*at];
         let timed = |at: &usize| taken(at).lets_time_pass();
@@ -300,13 +302,13 @@ impl<'a> Sides<'a> {
         .collect()
     }
 
-    /// Whether what is seen after this step is compared.
+    /// Whether node views are compared after this step.
     fn is_looked_at(&self, index: usize) -> bool {
         let taken = &self.real.steps[index];
         taken.lets_time_pass() || matches!(taken.action, Line::Step(Step::Command { .. }))
     }
 
-    /// What every look at every simulated cluster shows.
+    /// Returns the view keys present in every snapshot of every simulated run at this step.
     fn always_shown(&self, index: usize) -> BTreeSet<&'a Place> {
         let mut looks = self.peers(index).flat_map(|taken| &taken.came.looks);
         let Some(first) = looks.next() else { return BTreeSet::new() };
@@ -317,7 +319,7 @@ impl<'a> Sides<'a> {
         always
     }
 
-    /// The steps from this one on until enough time has passed after it, or to the last one.
+    /// Returns the steps from `index` until [`UNDER_WAY`] has elapsed, or to the last step.
     fn until_time_passed(&self, index: usize) -> impl Iterator<Item = usize> {
         let steps = &self.real.steps;
         let mut passed = Span::ZERO;
@@ -331,7 +333,7 @@ impl<'a> Sides<'a> {
         index..=end
     }
 
-    /// Whether the real cluster shows something there that no simulated one does.
+    /// Whether the real value at `place` matches no simulated run at this step or the previous one.
     fn is_odd(&self, index: usize, place: &Place) -> bool {
         let Some(look) = self.real.steps[index].came.looks.first() else { return false };
         let real = look.get(place);
@@ -344,7 +346,7 @@ impl<'a> Sides<'a> {
 
 const NOTHING: &str = "nothing";
 
-/// A text without what a terminal would obey rather than show.
+/// Replaces control characters other than newline, so the text is safe to print to a terminal.
 fn tame(text: &str) -> String {
     let shown = |c: char| if c.is_control() && c != '\n' { '\u{fffd}' } else { c };
     text.chars().map(shown).collect()
@@ -357,7 +359,7 @@ fn shown(said: &[String]) -> String {
     }
 }
 
-/// Each answer once, with how often it was given, the most frequent first.
+/// Returns the most frequent distinct values, each with the number of seeds that gave it.
 fn counted(answers: impl Iterator<Item = String>) -> Vec<String> {
     let mut counts: Vec<(String, usize)> = Vec::new();
     let mut all = 0;

@@ -1,7 +1,6 @@
-//! Lines of a log by their kind: without what differs from run to run.
+//! Normalizes log lines by removing the parts that differ between runs.
 
-/// Lines of housekeeping, which say nothing of the cluster: of clients, the start, and the files of
-/// the disk.
+/// Prefixes of log lines unrelated to the cluster: client connections, startup and persistence.
 const HOUSEKEEPING: &[&str] = &[
     "Accepted ",
     "Accepting ",
@@ -12,7 +11,7 @@ const HOUSEKEEPING: &[&str] = &[
     "Opening AOF",
     "RDB ",
     "Reading RDB",
-    // Said if two votes do not arrive at the same moment.
+    // Logged if two votes do not arrive at the same time.
     "Currently unable to failover: Waiting for votes",
     "oO0OoO0OoO0Oo",
     "Redis version=",
@@ -28,7 +27,8 @@ const HOUSEKEEPING: &[&str] = &[
 
 const BEFORE_DATE: &str = "Next failover delay: I will not start a failover before";
 
-/// A line without its numbers, ids and dates; `None` if it is housekeeping.
+/// Replaces the numbers, IDs and dates in a log line with tokens. Returns `None` for a line that is
+/// unrelated to the cluster.
 pub fn kind_of(text: &str) -> Option<String> {
     if HOUSEKEEPING.iter().any(|lead| text.starts_with(lead)) {
         return None;
@@ -48,7 +48,7 @@ pub fn kind_of(text: &str) -> Option<String> {
         };
         kind.push(' ');
     }
-    // A client that is gone already has no address any more.
+    // A client that has already disconnected is logged without its address.
     Some(kind.trim_end().replace("replica client id <n> lost", "replica <n> lost"))
 }
 

@@ -1,7 +1,7 @@
-//! A look at all nodes: what each of them says of itself and of the others, in small parts.
+//! Snapshots of each node's view of itself and of its peers, split into small parts.
 //!
-//! A part is compared by itself: of CLUSTER NODES the line about one node, of INFO a field. What
-//! grows with time is masked. Looking is asking what any client may ask; it changes nothing.
+//! Each part is compared separately: one line of `CLUSTER NODES`, or one field of `INFO`. Values
+//! that grow with time are masked. Only ordinary read-only commands are sent.
 
 use std::collections::BTreeMap;
 
@@ -10,16 +10,16 @@ use hashslot_core::world::step::Port;
 
 use super::masks::masked;
 
-/// One thing that can be seen of a node.
+/// Identifies one comparable part of a node's view.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Place {
     pub node: Port,
     pub aspect: Aspect,
-    /// Of what within the reply: a node's address, a field, the slots of a shard.
+    /// The part of the reply: a node's address, a field name, or the slots of a shard.
     pub about: String,
 }
 
-/// Where it is seen.
+/// The command whose reply holds a part of a node's view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Aspect {
     State,
@@ -30,13 +30,13 @@ pub enum Aspect {
     Info,
 }
 
-/// The part of CLUSTER SHARDS that says whether shards have ids.
+/// The pseudo-part of `CLUSTER SHARDS` that records whether shards have IDs.
 pub const SHARD_IDS: &str = "ids of shards";
 
-/// What is seen at one moment.
+/// The views of all nodes at one instant.
 pub type Look = BTreeMap<Place, String>;
 
-/// An aspect: the call that shows it, and how its reply falls into parts.
+/// A command to send to each node, and the function that splits its reply into parts.
 struct Row {
     aspect: Aspect,
     words: &'static [&'static str],
@@ -104,7 +104,8 @@ impl std::fmt::Display for Place {
     }
 }
 
-/// Looks at nodes through `ask`, which gives a node's reply, or nothing if it does not run.
+/// Takes a snapshot of the nodes at `ports`. `ask` sends a command to a node and returns its reply,
+/// or `None` if the node is down.
 pub fn look(ports: &[Port], mut ask: impl FnMut(Port, &[&str]) -> Option<Reply>) -> Look {
     let mut look = Look::new();
     for &node in ports {
@@ -141,7 +142,8 @@ fn fields(reply: &Reply, wanted: &[&str]) -> Vec<(String, String)> {
     wanted.map(|(name, value)| (name.to_owned(), first_part(name, value))).collect()
 }
 
-/// Of a database the number of its keys; the rest depends on time.
+/// Reduces a `dbN` field to its key count, as the rest depends on time. Returns other values
+/// unchanged.
 fn first_part(name: &str, value: &str) -> String {
     let is_database = name.starts_with("db");
     let part = if is_database { value.split(',').next().unwrap_or_default() } else { value };
@@ -152,7 +154,7 @@ fn whole(reply: &Reply) -> (String, String) {
     (String::new(), flat(reply))
 }
 
-/// The lines of CLUSTER NODES by the address of the node that they are about.
+/// Splits a `CLUSTER NODES` reply into lines, keyed by node address.
 fn lines_by_address(reply: &Reply) -> Vec<(String, String)> {
     let text = text_of(reply);
     let part = |line: &str| {
@@ -165,7 +167,7 @@ fn lines_by_address(reply: &Reply) -> Vec<(String, String)> {
     text.lines().filter_map(part).collect()
 }
 
-/// The items of a list by what stands first in each: their slots.
+/// Splits an array reply into its elements, keyed by their slot ranges.
 fn items(reply: &Reply) -> Vec<(String, String)> {
     let Reply::Array(items) = reply else { return vec![whole(reply)] };
     let about = |item: &Reply| match item {
@@ -179,7 +181,8 @@ fn items(reply: &Reply) -> Vec<(String, String)> {
     items.iter().map(|item| (about(item), flat(item))).collect()
 }
 
-/// The shards; that they have ids is a part of its own, since only some servers tell them.
+/// Splits a `CLUSTER SHARDS` reply. The presence of shard IDs is a separate part, since only some
+/// servers report them.
 fn shards(reply: &Reply) -> Vec<(String, String)> {
     let Reply::Array(mut shards) = reply.clone() else { return vec![whole(reply)] };
     let mut ids = None;
@@ -194,7 +197,7 @@ fn shards(reply: &Reply) -> Vec<(String, String)> {
     items(&Reply::Array(shards)).into_iter().chain(ids).collect()
 }
 
-/// A reply on one line.
+/// Formats a reply on one line.
 pub fn flat(reply: &Reply) -> String {
     let all = |items: &[Reply]| items.iter().map(flat).collect::<Vec<_>>().join(" ");
     match reply {

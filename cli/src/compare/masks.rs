@@ -1,15 +1,14 @@
-//! What of two replies may differ though both servers are right.
+//! Masks the parts of a reply that may differ between two correct servers.
 //!
-//! Ids, addresses and ports are the same on both sides already, since the adapter translates them.
-//! What is left: times, offsets and counters, which grow with real time and are masked; and views
-//! of the topology, which are sets, since Redis lists nodes in the order of a hash table; it does
-//! so with settings and channels, too. Nothing else is touched: texts, kinds of replies, the order
-//! of fields.
+//! IDs, addresses and ports already match, because the adapter translates them. Times, offsets and
+//! counters grow with real time and are masked. Topology views, settings and channels are sorted,
+//! because Redis lists them in hash table order. Nothing else changes: texts, reply types and field
+//! order are kept.
 
 use bytes::Bytes;
 use hashslot_core::data::Reply;
 
-/// The reply to a call, without what may differ.
+/// Returns the reply to the command `call` with its nondeterministic parts masked or sorted.
 pub fn masked(call: &[Bytes], reply: Reply) -> Reply {
     let words: Vec<String> = call
         .iter()
@@ -23,7 +22,7 @@ pub fn masked(call: &[Bytes], reply: Reply) -> Reply {
 
 type Mask = fn(Reply) -> Reply;
 
-/// The calls whose replies are masked.
+/// The mask for each command, by lowercase command prefix. The first match applies.
 const ROWS: &[(&[&str], Mask)] = &[
     (&["cluster", "nodes"], |reply| text(reply, nodes)),
     (&["cluster", "replicas"], |reply| list_of(reply, |item| text(item, nodes))),
@@ -57,7 +56,7 @@ const ROWS: &[(&[&str], Mask)] = &[
     (&["hrandfield"], size),
     (&["zrandmember"], size),
     (&["spop"], size),
-    // The ids of entries are times, and so is how long one has been pending.
+    // Stream entry IDs and pending times depend on the clock.
     (&["xadd"], present),
     (&["xrange"], without_times),
     (&["xrevrange"], without_times),
@@ -77,11 +76,11 @@ const ROWS: &[(&[&str], Mask)] = &[
     (&["lastsave"], present),
     (&["wait"], present),
     (&["object", "idletime"], present),
-    // They tell of how the value came about.
+    // These depend on how the value was built.
     (&["object", "encoding"], present),
     (&["object", "refcount"], present),
     (&["memory", "usage"], present),
-    // There are fewer commands here.
+    // The simulator implements fewer commands.
     (&["command", "getkeys"], |reply| reply),
     (&["command", "getkeysandflags"], |reply| reply),
     (&["command", "help"], |reply| reply),
@@ -93,7 +92,7 @@ const ROWS: &[(&[&str], Mask)] = &[
     (&["latency", "history"], |_| Reply::simple("when it took long")),
 ];
 
-/// The names of the fields, once.
+/// Reduces `CLIENT LIST` or `CLIENT INFO` output to the field names of its first line.
 fn client_list(text: &str) -> String {
     let first = text.lines().next().unwrap_or_default();
     let names = first.split(' ').map(|field| field.split('=').next().unwrap_or_default());
@@ -107,7 +106,7 @@ fn present(reply: Reply) -> Reply {
     }
 }
 
-/// How much was drawn by chance.
+/// Reduces a randomly sampled reply to its number of elements.
 fn size(reply: Reply) -> Reply {
     match reply {
         Reply::Array(items) | Reply::Set(items) => Reply::Integer(items.len() as i64),
@@ -115,8 +114,7 @@ fn size(reply: Reply) -> Reply {
     }
 }
 
-/// A reply with the ids that a clock gave to entries of a stream, and all numbers of milliseconds
-/// that it tells of consumers, as one word.
+/// Masks clock-generated stream entry IDs and the idle and seen times of consumers.
 fn without_times(reply: Reply) -> Reply {
     const MILLIS_DIGITS: usize = 13;
     let is_id = |text: &[u8]| {
@@ -128,7 +126,7 @@ fn without_times(reply: Reply) -> Reply {
     match reply {
         Reply::Bulk(text) if is_id(&text) => Reply::bulk("<id>"),
         Reply::Array(items) => match &items[..] {
-            // What is pending: the id, the consumer, for how long, and how often it was delivered.
+            // An XPENDING entry: ID, consumer, idle time, delivery count.
             [Reply::Bulk(id), Reply::Bulk(_), Reply::Integer(_), Reply::Integer(_)]
                 if id.contains(&b'-') =>
             {
@@ -152,7 +150,7 @@ fn text(reply: Reply, mask: fn(&str) -> String) -> Reply {
     }
 }
 
-/// The items of a list, masked and as a set.
+/// Applies `mask` to each element of an array or set reply, and sorts the elements.
 fn list_of(reply: Reply, mask: Mask) -> Reply {
     let sorted = |items: Vec<Reply>| {
         let mut items: Vec<Reply> = items.into_iter().map(mask).collect();
@@ -166,7 +164,7 @@ fn list_of(reply: Reply, mask: Mask) -> Reply {
     }
 }
 
-/// Names and values in turn, as a set.
+/// Sorts the pairs of a flat key/value reply (`CONFIG GET`, `HGETALL`).
 fn settings(reply: Reply) -> Reply {
     let Reply::Array(items) = reply else { return reply };
     let mut pairs: Vec<&[Reply]> = items.chunks(2).collect();
@@ -174,7 +172,7 @@ fn settings(reply: Reply) -> Reply {
     Reply::Array(pairs.concat())
 }
 
-/// Lines of CLUSTER NODES, or of nodes.conf, as a set, without the times of ping and pong.
+/// Sorts the lines of `CLUSTER NODES` or nodes.conf, and masks their ping and pong times.
 pub fn nodes(text: &str) -> String {
     let line = |line: &str| {
         let mut words: Vec<&str> = line.split(' ').collect();
@@ -189,7 +187,8 @@ pub fn nodes(text: &str) -> String {
     lines.concat()
 }
 
-/// Counters of messages grow with time; which of them there are depends on it, too.
+/// Masks the message totals of `CLUSTER INFO` and drops the per-type counters, whose presence also
+/// depends on time.
 fn cluster_info(text: &str) -> String {
     let is_counter = |line: &&str| {
         let totals = ["cluster_stats_messages_sent:", "cluster_stats_messages_received:"];
@@ -202,7 +201,7 @@ fn cluster_info(text: &str) -> String {
     text.lines().filter(|line| !is_counter(line)).map(line).collect()
 }
 
-/// A run of slots: who serves it, then its replicas as a set.
+/// Sorts the replicas in one slot range of a `CLUSTER SLOTS` reply.
 fn sort_replicas(run: Reply) -> Reply {
     match run {
         Reply::Array(mut parts) if parts.len() > 3 => {
@@ -213,7 +212,7 @@ fn sort_replicas(run: Reply) -> Reply {
     }
 }
 
-/// What a Sentinel knows of somebody, without ages, offsets and the id of a process.
+/// Masks the ages, offsets and run ID in a Sentinel's description of an instance.
 fn instance(instance: Reply) -> Reply {
     #[rustfmt::skip]
     const PASSING: &[&str] = &[
@@ -224,13 +223,14 @@ fn instance(instance: Reply) -> Reply {
     fields(instance, PASSING)
 }
 
-/// Without its random name, its times and its measures.
+/// Masks the random name, timestamps and sizes of a slot migration job.
 fn slot_migration(job: Reply) -> Reply {
     let times = ["create_time", "last_update_time", "last_ack_time"];
     fields(fields(job, &times), &["name", "cow_size", "remaining_repl_size"])
 }
 
-/// Without its random id, if it has one.
+/// Masks the random ID and the replication offsets of a `CLUSTER SHARDS` entry, and sorts its
+/// nodes.
 fn shard(shard: Reply) -> Reply {
     let shard = fields(shard, &["id"]);
     let nodes = |nodes: Reply| list_of(nodes, |node| fields(node, &["replication-offset"]));
@@ -253,12 +253,13 @@ fn shard(shard: Reply) -> Reply {
     }
 }
 
-/// What waits to be sent, and that the link is watched for it, is over in a moment.
+/// Masks the transient fields of a `CLUSTER LINKS` entry: creation time, events and send buffer
+/// sizes.
 fn link(link: Reply) -> Reply {
     fields(link, &["create-time", "events", "send-buffer-allocated", "send-buffer-used"])
 }
 
-/// The values of these fields, in a map or a flat list of names and values, as 0.
+/// Sets the named fields to 0 in a map reply or a flat key/value array.
 fn fields(reply: Reply, names: &[&str]) -> Reply {
     let is_named =
         |name: &Reply| names.iter().any(|known| *name == Reply::bulk((*known).to_owned()));
@@ -282,7 +283,7 @@ fn fields(reply: Reply, names: &[&str]) -> Reply {
     }
 }
 
-/// ROLE without offsets: of a master and of each of its replicas, or of a replica.
+/// Masks the replication offsets in a `ROLE` reply, and sorts a master's replicas.
 fn role(reply: Reply) -> Reply {
     let Reply::Array(mut parts) = reply else { return reply };
     if parts.first() == Some(&Reply::bulk("sentinel")) {
@@ -327,7 +328,7 @@ const INFO_COMPARED: &[&str] = &[
     "master0",
 ];
 
-/// INFO: all names in their order, and the values that follow from the script.
+/// Masks an `INFO` reply: keeps all field names in order, but only the values in [`INFO_COMPARED`].
 fn info(text: &str) -> String {
     let line = |line: &str| match line.split_once(':') {
         Some(("db0", value)) => format!("db0:{}\n", value.split(',').next().unwrap_or_default()),

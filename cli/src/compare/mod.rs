@@ -1,16 +1,17 @@
-//! The same lesson on a real cluster and on simulated ones, and where they differ.
+//! Differential testing: runs a lesson on a real cluster and on simulated ones, and reports the
+//! differences.
 //!
-//! The problem: a simulator that teaches must not teach what the real thing does not do. The idea:
-//! one lesson, one runner; its lines are done on a real cluster once and on simulated ones with
-//! many seeds. After each line all is looked at that can be seen without disturbing. What the real
-//! cluster shows and no simulated one does is a [`Difference`], with the rule that it is likely
-//! about.
+//! A teaching simulator must not show behaviour that real Redis lacks. One runner executes the
+//! lesson once on a real cluster and with many seeds on simulated ones. After each line, it records
+//! all state that can be read without side effects. Anything the real cluster shows that no
+//! simulated run does is a [`Difference`], tagged with the fidelity rule it probably concerns.
 //!
-//! - [`Target`] is what a real cluster must be able to do; `target` and `simulated` play a lesson
-//!   on either side into a `recording`; `pace` says how fast.
-//! - `said` and `look` are what is seen; `masks` and `kinds` take out what differs from run to run.
-//! - `difference` aligns the recordings; `bounds` knows what numbers may be; `rules` names rules.
-//! - [`Report`] is all of it, for people and for programs.
+//! - [`Stage`] is the interface to a real cluster. Both sides run a lesson into a [`Recording`], at
+//!   the speed set by [`Pace`].
+//! - Replies, log lines and node views are recorded; [`masked`] and [`kind_of`] remove what differs
+//!   between runs.
+//! - [`differences`] aligns the recordings, checks numeric bounds and assigns a [`Rule`].
+//! - [`Report`] holds the result, in human- and machine-readable form.
 
 mod bounds;
 mod difference;
@@ -45,32 +46,33 @@ pub use target::{Stage, real as play_on};
 use crate::live::stop;
 use simulated::Gait;
 
-/// With so many seeds the simulator is played.
+/// The number of seeds with which a lesson is simulated.
 pub const SEEDS: u64 = 24;
 
-/// What is to be compared.
+/// The inputs of a comparison.
 pub struct Plan<'a> {
     pub lesson: &'a Arc<Lesson>,
     pub pace: Pace,
-    /// On what it is played, in words.
+    /// A description of the real target, for the report.
     pub against: Against,
-    /// How to do it again.
+    /// The command that repeats the comparison.
     pub again: String,
-    /// Parts of what is seen that are not compared, since others have a hand in them.
+    /// Parts of node views to exclude from the comparison, because they depend on outside
+    /// influences.
     pub leaves_out: &'a [&'a str],
-    /// From what the simulated clusters are made. With its own seed they have the lesson's ids.
+    /// The setup of the simulated clusters. Its own seed yields the lesson's node IDs.
     pub setup: Setup,
-    /// Makes one of them, if it forms.
+    /// Builds a simulated cluster from a setup; `None` if the cluster does not form.
     pub form: &'a (dyn Fn(Setup) -> Option<World> + Sync),
 }
 
-/// Lessons that were played on simulated clusters, to be compared with a real one.
+/// The recordings of a lesson on simulated clusters, to be compared with a real one.
 pub struct Simulated {
     recordings: Vec<Recording>,
     profile: Profile,
 }
 
-/// Plays a lesson on simulated clusters, each with a seed and a gait of its own.
+/// Runs a lesson on simulated clusters, each with its own seed and timing.
 pub fn simulate_all(plan: &Plan) -> Result<Simulated, Stopped> {
     let namesakes = (plan.form)(plan.setup.clone()).ok_or(Stopped)?;
     let gaits = (0..SEEDS).map(|index| Gait::of(index, SEEDS));
@@ -83,7 +85,8 @@ pub fn simulate_all(plan: &Plan) -> Result<Simulated, Stopped> {
     Ok(Simulated { recordings, profile: plan.setup.profile })
 }
 
-/// Plays a lesson on a target, and compares. `tell` hears of each line before it is done.
+/// Runs a lesson on a real target and compares it with the simulated runs. `tell` is called before
+/// each line.
 pub fn compare(
     plan: Plan,
     simulated: &Simulated,
@@ -94,7 +97,7 @@ pub fn compare(
     Ok(report(plan, &real, simulated))
 }
 
-/// Compares what was played already.
+/// Compares an existing real recording with the simulated runs.
 pub fn report(plan: Plan, real: &Recording, simulated: &Simulated) -> Report {
     Report::of(plan, real, &simulated.recordings, &simulated.profile)
 }

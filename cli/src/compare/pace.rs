@@ -1,25 +1,26 @@
-//! How fast a lesson is played: as it is written, or with a shorter node-timeout on both sides.
+//! Time scaling: runs a lesson as written, or with a shorter node timeout on both sides.
 //!
-//! Most of a lesson's time is waiting for node-timeouts. With a shorter one, spans of time shrink
-//! in proportion: those that pass, the patience of users, the timeout of MIGRATE, the sleep of a
-//! process, the pauses in a stream of writes. A pause that is forgiven must stay one. Limits
-//! shrink, too, down to [`LIMIT_MIN`]: a limit is for what goes wrong, and a real machine needs its
-//! moment. What a lesson says of its steps need not hold then; what both sides do must be the same.
+//! A lesson mostly waits for node timeouts. With a shorter one, other durations shrink in
+//! proportion: `run` steps, client timeouts, the timeout of `MIGRATE`, `DEBUG SLEEP` and the
+//! replication ping period. A pause that is tolerated as written must still be tolerated. The
+//! limits of `run until` shrink only down to [`LIMIT_MIN`]: they exist to catch failures, and a
+//! real machine needs some time. The lesson's expected output need not hold when scaled, but both
+//! sides must still behave the same.
 
 use bytes::Bytes;
 use hashslot_core::words::Span;
 use hashslot_core::world::Setup;
 use hashslot_core::world::step::{Line, Step};
 
-/// The node-timeout of a fast play.
+/// The node timeout of a fast run.
 const FAST: Span = Span::from_secs(2);
-/// No limit is made shorter than this, unless it is written so.
+/// Scaling never reduces a `run until` limit below this.
 const LIMIT_MIN: Span = Span::from_secs(10);
 const NODE_TIMEOUT: &str = "cluster-node-timeout";
-/// Where the timeout stands in `MIGRATE host port key db timeout`.
+/// The argument index of the timeout in `MIGRATE host port key db timeout`.
 const MIGRATE_TIMEOUT: usize = 5;
 
-/// As fast as the ratio of two node-timeouts.
+/// A time scale: the ratio between the lesson's node timeout and the one actually used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pace {
     written: Span,
@@ -27,17 +28,17 @@ pub struct Pace {
 }
 
 impl Pace {
-    /// As a lesson with this node-timeout is written.
+    /// Returns the pace that runs a lesson with this node timeout unscaled.
     pub fn as_written(node_timeout: Span) -> Pace {
         Pace { written: node_timeout, played: node_timeout }
     }
 
-    /// As fast as real nodes can be played without taking each other for dead by mistake.
+    /// Returns the fastest pace at which real nodes do not falsely detect failures.
     pub fn fast(node_timeout: Span) -> Pace {
         Pace { written: node_timeout, played: node_timeout.min(FAST) }
     }
 
-    /// Whether anything is other than it is written.
+    /// Whether durations are shorter than written in the lesson.
     pub fn is_fast(self) -> bool {
         self.played < self.written
     }
@@ -46,7 +47,7 @@ impl Pace {
         self.played
     }
 
-    /// The stage at this pace.
+    /// Scales the timeouts in `setup` to this pace.
     pub fn stage(self, mut setup: Setup) -> Setup {
         if self.is_fast() {
             setup.config.node_timeout_ms = self.played.millis();
@@ -57,7 +58,7 @@ impl Pace {
         setup
     }
 
-    /// The line at this pace.
+    /// Scales the durations in `line` to this pace.
     pub fn line(self, line: &Line) -> Line {
         match line {
             Line::Step(step) if self.is_fast() => Line::Step(self.step(step)),
@@ -98,14 +99,14 @@ impl Pace {
         args
     }
 
-    /// A number of seconds at this pace, fractions included; what is none stays as it is.
+    /// Scales a possibly fractional number of seconds. Non-numeric text is returned unchanged.
     fn seconds(self, text: &Bytes) -> Bytes {
         let seconds = std::str::from_utf8(text).ok().and_then(|text| text.parse::<f64>().ok());
         let factor = self.played.micros() as f64 / self.written.micros().max(1) as f64;
         seconds.map_or_else(|| text.clone(), |seconds| (seconds * factor).to_string().into())
     }
 
-    /// A number of milliseconds at this pace; what is none stays as it is.
+    /// Scales a number of milliseconds. Non-numeric text is returned unchanged.
     fn millis(self, text: &Bytes) -> Bytes {
         let millis = std::str::from_utf8(text).ok().and_then(|text| text.parse().ok());
         let shorter = |ms| self.span(Span::from_millis(ms)).millis().to_string().into();

@@ -1,4 +1,4 @@
-//! What a lesson was seen to do on one side, step by step.
+//! The step-by-step record of a lesson's run on one real or simulated cluster.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -10,42 +10,44 @@ use hashslot_core::world::step::{Line, Port, Step};
 use super::look::Look;
 use super::pace::Pace;
 
-/// How long both sides are left alone after the last step, before the last look.
+/// How long both sides keep running after the last step, before the final snapshot.
 pub(super) const END: Span = Span::from_secs(1);
 
-/// A lesson as it went on one side.
+/// The record of a lesson's run on one real or simulated cluster.
 #[derive(Clone, Debug, Default)]
 pub struct Recording {
     pub steps: Vec<Taken>,
-    /// What differed from the lesson's own text.
+    /// Deviations from the lesson's expected output.
     pub findings: Vec<Finding>,
 }
 
-/// A step, and what came of it.
+/// An executed step and its result.
 #[derive(Clone, Debug)]
 pub struct Taken {
-    /// Its line in the file, from 1; 0 for the last look.
+    /// The step's one-based line in the lesson file; 0 for the final wait.
     pub line: usize,
-    /// As it was done, at the pace of the play.
+    /// The step as executed, scaled to the pace of the run.
     pub action: Line,
     pub came: Came,
 }
 
-/// What came of a step.
+/// The observed result of a step.
 #[derive(Clone, Debug, Default)]
 pub struct Came {
-    /// What was said; on a simulated cluster also what would have been said a little later.
+    /// The masked replies. On a simulated cluster, followed by the replies if the step had run
+    /// slightly later.
     pub said: Vec<Vec<String>>,
-    /// As a person reads it.
+    /// The step's output in human-readable form.
     pub printed: Vec<String>,
-    /// What was seen at its end; on a simulated cluster also a little later.
+    /// The node views at the end of the step. On a simulated cluster, followed by slightly later
+    /// ones.
     pub looks: Vec<Look>,
-    /// The lines of the logs, if time passed.
+    /// The log lines collected, if the step let time pass.
     pub logged: Vec<Logged>,
-    /// Whether logs can be read here.
+    /// Whether the target's logs are readable.
     pub has_logs: bool,
     pub took: Span,
-    /// Why it could not be done here.
+    /// The reason, if the target could not execute the step.
     pub not_done: Option<String>,
 }
 
@@ -54,19 +56,19 @@ pub struct Came {
 pub struct Logged {
     pub node: Port,
     pub kind: String,
-    /// The line itself, in the names of the lesson.
+    /// The text of the line, with addresses and IDs translated to those of the lesson.
     pub text: String,
-    /// When, in milliseconds since the log's first line of this step.
+    /// Milliseconds since the first log line of this step.
     pub at_ms: i64,
 }
 
 impl Taken {
-    /// Whether its purpose is that time passes.
+    /// Whether the step is a `run` or `run until`.
     pub fn lets_time_pass(&self) -> bool {
         lets_time_pass(&self.action)
     }
 
-    /// The kinds of lines that the nodes have logged.
+    /// Returns the distinct normalized log lines of this step.
     pub fn kinds(&self) -> BTreeSet<&str> {
         self.came.logged.iter().map(|logged| &logged.kind[..]).collect()
     }
@@ -76,12 +78,12 @@ pub fn lets_time_pass(action: &Line) -> bool {
     matches!(action, Line::Step(Step::Run(_) | Step::RunUntil { .. }))
 }
 
-/// Why a play was broken off.
+/// The error returned when a run is interrupted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stopped;
 
-/// Plays a lesson through a side that does one line after the other. The runner is the same for
-/// all sides, and so are the lines: none of them can go back in time.
+/// Runs a lesson by calling `perform` for each line. All sides use the same runner and get the same
+/// lines; rewinding is not supported on any.
 pub fn record(
     lesson: &Arc<Lesson>,
     pace: Pace,
@@ -110,7 +112,7 @@ pub fn record(
     Ok(Recording { steps, findings: runner.findings().to_vec() })
 }
 
-/// The lines of a lesson that a target is asked to do, with their numbers.
+/// Returns the lines that a target would execute for a lesson, with their line numbers.
 pub fn lines_of(lesson: &Arc<Lesson>, pace: Pace) -> Vec<(usize, Line)> {
     let nothing = |_: usize, _: &Line| Ok(Came::default());
     let recording = record(lesson, pace, nothing).unwrap_or_default();

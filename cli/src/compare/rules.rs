@@ -1,7 +1,7 @@
-//! Which rule of `docs/FIDELITY.md` a difference is likely about.
+//! Maps a difference to the rule of `docs/FIDELITY.md` that it probably concerns.
 //!
-//! Rows, tried in order: what was compared, a word of the step or of what was seen, and the rule. A
-//! rule is named as that page names it: by its section, and by the words with which its row begins.
+//! Lookup tables, tried in order, match a keyword of the step or of the observation. A rule is
+//! identified by its section in that document and the first words of its table row.
 
 use hashslot_core::world::condition::{Condition, Opinion};
 use hashslot_core::world::step::{Line, Step};
@@ -13,7 +13,7 @@ use super::difference::{Found, Kind};
 #[derive(Debug, PartialEq, Eq, Serialize)]
 pub struct Rule {
     pub section: &'static str,
-    /// Its first words.
+    /// The first words of the row.
     pub row: &'static str,
 }
 
@@ -85,7 +85,7 @@ static DEATH: Rule = rule(NETWORK, "The end of a killed process takes a moment")
 static BIRTH: Rule = rule(NETWORK, "The start of a process takes a moment");
 static SWALLOWED: Rule = rule(NETWORK, "Data that does not arrive is sent again after 200 ms");
 
-/// Every rule that may be named, for the test that the page has them all.
+/// Returns every rule, so a test can check that the fidelity document has them all.
 pub fn all() -> Vec<&'static Rule> {
     vec![
         &LINKS,
@@ -142,7 +142,7 @@ pub fn all() -> Vec<&'static Rule> {
 
 type Rows = &'static [(&'static str, &'static Rule)];
 
-/// Errors that a real node answers with.
+/// Rules by error prefix in a real node's reply.
 const ERRORS: Rows = &[
     ("MOVED ", &ROUTING),
     ("CROSSSLOT ", &ROUTING),
@@ -152,7 +152,7 @@ const ERRORS: Rows = &[
     ("EXECABORT ", &TRANSACTION),
 ];
 
-/// Commands, by the words with which they begin.
+/// Rules by command prefix.
 const CALLS: Rows = &[
     ("CLUSTER KEYSLOT", &HASH),
     ("CLUSTER MEET", &MEET),
@@ -185,7 +185,7 @@ const CALLS: Rows = &[
     ("", &STRINGS),
 ];
 
-/// Lines of a log, by words in them.
+/// Rules by substring of a log line.
 const LINES: Rows = &[
     ("Start of election", &DELAY),
     ("a delay of ", &DELAY),
@@ -209,7 +209,7 @@ const LINES: Rows = &[
     ("", &LOG),
 ];
 
-/// Parts of views, by words in their places.
+/// Rules by substring of a view key.
 const PLACES: Rows = &[
     ("_epoch", &EPOCH),
     ("CLUSTER INFO", &COVERAGE),
@@ -220,7 +220,7 @@ const PLACES: Rows = &[
     ("", &VIEWS),
 ];
 
-/// The rule that a difference is likely about.
+/// Returns the rule that a difference probably concerns.
 pub(super) fn likely(found: &Found) -> &'static Rule {
     match (found.kind, &found.taken.action) {
         (Kind::Log, _) => by_log(found),
@@ -241,8 +241,8 @@ pub(super) fn likely(found: &Found) -> &'static Rule {
     }
 }
 
-/// Lines of forked children, of the files that they write, and of clients that close, none of which
-/// the simulator has.
+/// Prefixes of log lines about forked children, their files and closing clients, none of which are
+/// simulated.
 const LEFT_OUT: &[&str] = &[
     "Fork CoW for ",
     "Creating AOF ",
@@ -258,11 +258,11 @@ const LEFT_OUT: &[&str] = &[
     LATE_PASSWORD,
 ];
 
-/// A replica got its password while it tried again and again, thousands of times a second: the
-/// attempt of that moment fails, and the next one waits for the next round.
+/// Logged when a replica gets its password while retrying thousands of times a second: the current
+/// attempt fails, and the next waits for `replicationCron`.
 const LATE_PASSWORD: &str = "Unable to AUTH to MASTER: -NOAUTH";
 
-/// What a replica writes that reconnects to a master which is just being killed.
+/// Prefixes of the lines that a replica logs when it reconnects to a master that is being killed.
 const DYING: &[&str] = &[
     "Non blocking connect for SYNC fired the event",
     "Failed to read response from the server",
@@ -273,16 +273,16 @@ const DYING: &[&str] = &[
     "Reconnecting to MASTER",
 ];
 
-/// What others write of a replaced master that is back, before and after it has become a replica.
+/// The line that peers log when a replaced master returns, before it has become a replica.
 const BACK_AS_MASTER: &str = "master without slots is reachable again.";
 const BACK_AS_REPLICA: &str = "replica is reachable again.";
 
 const RESET_LINK: &str = "failed: Connection reset by peer";
 
-/// The rule that says that this difference may be.
+/// Returns the rule that documents this difference as expected, if there is one.
 pub(super) fn explained_by(found: &Found) -> Option<&'static Rule> {
     let begins = |leads: &[&str]| leads.iter().any(|lead| found.observed.starts_with(lead));
-    // The same of a link on the bus; one that is refused is simulated.
+    // A bus link reset by a dying node. A refused connection is simulated, so it is not excused.
     let is_reset_link = begins(&["Connection with Node "]) && found.observed.ends_with(RESET_LINK);
     let is_next_round = || {
         let logged = &found.taken.came.logged;
@@ -292,7 +292,7 @@ pub(super) fn explained_by(found: &Found) -> Option<&'static Rule> {
     // A leader may switch to the new master one tick before it would have removed ODOWN.
     let is_odown_race = matches!(&found.expected[..], [line] if line.starts_with("-odown "))
         && found.taken.came.logged.iter().any(|one| one.text.starts_with("+failover-end "));
-    // A node that starts slowly can hear of its successor before it has spoken to anybody.
+    // A node that starts slowly can learn of its successor before it has contacted any peer.
     let is_slow_start = || {
         let mut logged = found.beside.iter().flat_map(|taken| &taken.came.logged);
         matches!(&found.expected[..], [line] if line.ends_with(BACK_AS_MASTER))
@@ -350,7 +350,8 @@ mod tests {
     use super::super::recording::{Came, Logged, Taken};
     use super::*;
 
-    /// Why the simulator's line may be missing, if the real log has this one.
+    /// Returns the rule that explains a missing `Clear FAIL state` line, given that the real log
+    /// has the line `real`.
     fn explanation(real: &str) -> Option<&'static Rule> {
         let node = hashslot_core::world::step::Port::new(7000).unwrap();
         let logged = vec![Logged { node, kind: real.to_owned(), text: real.to_owned(), at_ms: 0 }];

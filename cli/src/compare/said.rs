@@ -1,4 +1,4 @@
-//! What is said of a step: by the clients that it concerns, or by whoever should do it.
+//! The output of a step: what its clients observed, or why it was refused.
 
 use bytes::{Bytes, BytesMut};
 use hashslot_core::data::{Protocol, Reply, encode_reply};
@@ -9,14 +9,14 @@ use hashslot_core::world::{Trace, World};
 
 use super::masks::masked;
 
-/// What a client, or whoever does a step, has to say.
+/// One piece of a step's output: a client event, or a refusal.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Said {
     Answered {
         client: ClientName,
         reply: Reply,
     },
-    /// What came without being asked for.
+    /// An unsolicited push message.
     Heard {
         client: ClientName,
         news: Reply,
@@ -36,7 +36,7 @@ pub enum Said {
 }
 
 impl Said {
-    /// What a client has to say of a note, if it is worth saying.
+    /// Converts a client event. Returns `None` for events that are not compared.
     pub fn of(client: ClientName, note: &ClientNote) -> Option<Said> {
         match note {
             ClientNote::Answered { reply, .. } => {
@@ -52,7 +52,7 @@ impl Said {
         }
     }
 
-    /// As a line, without what may differ; a reply in the bytes in which it travels.
+    /// Formats the output as one line. A reply is masked and shown as escaped RESP3.
     pub fn shown(self, call: &[Bytes]) -> String {
         match self {
             Said::Answered { client, reply } => {
@@ -83,7 +83,7 @@ fn called(client: &ClientName) -> String {
     }
 }
 
-/// The words of the command that a step sends; none if it sends none.
+/// Returns the arguments of the command that a step sends; empty for other steps.
 pub fn call_of(step: &Step) -> &[Bytes] {
     match step {
         Step::Command { args, .. } => args,
@@ -91,7 +91,7 @@ pub fn call_of(step: &Step) -> &[Bytes] {
     }
 }
 
-/// Does a step on a simulated cluster; what is said.
+/// Applies a step to a simulated cluster and returns its output.
 pub fn simulate(world: &mut World, trace: &mut Trace, step: &Step) -> Vec<Said> {
     let from = trace.len();
     world.apply(step, trace);

@@ -1,8 +1,8 @@
-//! The simulated side: a lesson on a world of its own, with one seed.
+//! The simulated side of a comparison: runs a lesson in its own world with one seed.
 //!
-//! The problem: a real cluster is played once, and much of what it does is chance: who pings whom
-//! first, how long a replica waits. The idea: the simulator is played with many seeds, and looked
-//! at a little later too, since a real look takes its time; what any of them shows is what may be.
+//! A real cluster runs once, and much of its behaviour is random: which node pings first, how long
+//! a replica waits. So the simulator runs with many seeds, and is also sampled slightly later,
+//! since polling real nodes takes time. Anything that one of these runs shows is accepted.
 
 use std::sync::Arc;
 
@@ -21,36 +21,36 @@ use super::recording::{Came, Logged, Recording, Stopped, Taken, lets_time_pass, 
 use super::said::{Said, call_of, simulate};
 use crate::live::{LogLine, Names, Stamp};
 
-/// How much later a look may be taken, or a command arrive, and still be in time.
+/// Extra delays after which a snapshot or a command is repeated, to allow for the latency of real
+/// nodes.
 const LATER: [Span; 2] = [Span::from_millis(60), Span::from_millis(400)];
 const DAY_MS: u64 = 86_400_000;
 
 struct Side {
     world: World,
-    /// The ids of this world's nodes, and those that the lesson has for them: with another seed
-    /// nodes have other ids.
+    /// Maps this world's node IDs to those of the lesson; they differ because the seed does.
     names: Names,
-    /// A world whose nodes have the ids of the lesson.
+    /// A reference world whose nodes have the lesson's IDs.
     namesakes: World,
     trace: Trace,
-    /// When each step that lets time pass had ended, in milliseconds of the nodes' day.
+    /// The end of each step that lets time pass, as time of day on the nodes' clocks.
     ends: Vec<Stamp>,
 }
 
-/// What of a play a person cannot know, so it is another one in each simulated cluster.
+/// The unpredictable timing of a real run, varied across the simulated clusters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Gait {
     index: u64,
     /// How long the nodes have been up when the lesson begins.
     before: Span,
-    /// How much time passes after each step: a real machine needs a moment.
+    /// The pause after each step, modelling the latency of a real machine.
     between: Span,
-    /// How much later messages may arrive: a real machine has other work.
+    /// Extra message jitter, modelling load on a real machine.
     late: Span,
 }
 
 impl Gait {
-    /// One of so many.
+    /// Returns variation number `index` out of `all`.
     pub fn of(index: u64, all: u64) -> Gait {
         let moments = [0, 15, 40, 100, 250];
         let delays = [0, 2, 10];
@@ -59,7 +59,7 @@ impl Gait {
         Gait { index, before, between: one_of(&moments), late: one_of(&delays) }
     }
 
-    /// From what its cluster is made.
+    /// Returns `setup` with this variation's seed and jitter.
     pub fn setup(self, setup: &Setup) -> Setup {
         let mut setup = setup.clone();
         setup.seed += self.index;
@@ -68,11 +68,11 @@ impl Gait {
     }
 }
 
-/// What nodes do most seldom of themselves, they do this often: the PING in the replication stream.
+/// The longest period of any recurring node activity: the PING in the replication stream.
 const ROUND: Span = Span::from_secs(10);
 
-/// Plays a lesson on a world, whose nodes are called as those of another one; nothing if `stop`
-/// says that it is not wanted any more.
+/// Runs a lesson in `world`, translating node IDs to those of `namesakes`. Returns `Stopped` as
+/// soon as `stop` returns true.
 pub fn simulated(
     lesson: &Arc<Lesson>,
     pace: Pace,
@@ -156,7 +156,7 @@ impl Side {
         }
     }
 
-    /// A node may have got a new id.
+    /// Updates the ID mapping after a step that may give a node a new ID.
     fn learn_ids_of(&mut self, step: &Step) {
         let mut trace = Trace::new(Level::Off);
         match step {
@@ -172,7 +172,7 @@ impl Side {
         self.learn_ids();
     }
 
-    /// What is seen now and a little later.
+    /// Takes view snapshots now and after each of the [`LATER`] delays.
     fn looks(&self) -> Vec<Look> {
         let look_at = |world: &World| look_at(world, &self.names);
         let mut world = self.world.clone();
@@ -186,7 +186,7 @@ impl Side {
         looks
     }
 
-    /// Puts the lines of the logs to the steps in which they were written.
+    /// Assigns each log line to the step during which it was written.
     fn file_logs(&self, steps: &mut [Taken]) {
         let mut filed: Vec<Vec<(Stamp, Logged)>> = vec![Vec::new(); self.ends.len()];
         for (owner, node, _) in self.world.servers() {
@@ -208,7 +208,7 @@ impl Side {
     }
 }
 
-/// Lines with the time since the first of them, in order of time.
+/// Sorts log lines by time and sets each one's `at_ms` relative to the earliest.
 pub fn since_the_first(mut lines: Vec<(Stamp, Logged)>) -> Vec<Logged> {
     let Some((first, _)) = lines.first().cloned() else { return Vec::new() };
     for (stamp, logged) in &mut lines {
@@ -221,7 +221,7 @@ pub fn since_the_first(mut lines: Vec<(Stamp, Logged)>) -> Vec<Logged> {
     lines
 }
 
-/// Looks at the nodes of a world; it stays as it is.
+/// Takes a snapshot of the node views on a clone of `world`.
 fn look_at(world: &World, names: &Names) -> Look {
     let mut world = world.clone();
     let ports: Vec<Port> = world.servers().map(|(_, port, _)| port).collect();

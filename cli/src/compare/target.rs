@@ -1,4 +1,4 @@
-//! The real side: a lesson on a cluster that is no simulation.
+//! The real side of a comparison: runs a lesson on a real cluster.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,15 +17,16 @@ use super::said::{Said, call_of};
 use super::simulated::since_the_first;
 use crate::live::{Cluster, LogLine, Noted, Stamp, Trouble, stop};
 
-/// What a lesson asks of a real cluster. All is in the names of the lesson.
+/// The operations that a comparison needs from a real cluster. Ports, addresses and IDs are those
+/// of the lesson.
 pub trait Stage {
-    /// The nodes, by the names that the lesson has for them.
+    /// Returns the lesson ports of all nodes.
     fn ports(&self) -> Vec<Port>;
-    /// Does a step; what clients noticed, and whether it could be done.
+    /// Executes a step. Returns the client events, and an error if the step could not be executed.
     fn apply(&mut self, step: &Step) -> (Vec<Noted>, Result<(), Trouble>);
-    /// A question beside the lesson; nothing if the node does not run, or is busy.
+    /// Sends a command outside the lesson's clients. Returns `None` if the node is down or busy.
     fn ask(&mut self, node: Port, words: &[&str]) -> Option<Reply>;
-    /// A node's log; nothing if it cannot be read here.
+    /// Returns a node's log, or `None` if this target cannot read it.
     fn log(&self, node: Port) -> Option<Vec<LogLine>>;
 }
 
@@ -52,14 +53,14 @@ impl Stage for Cluster {
     }
 }
 
-/// Plays a lesson on a target. `tell` hears of each line before it is done.
+/// Runs a lesson on a real target. `tell` is called before each line.
 pub fn real(
     target: &mut impl Stage,
     lesson: &Arc<Lesson>,
     pace: Pace,
     mut tell: impl FnMut(usize, &Line),
 ) -> Result<Recording, Stopped> {
-    // The simulated nodes write their logs in the words of Redis 7.0.
+    // The simulated nodes use the log messages of Redis 7.0.
     let reads_logs = lesson.front.version == Version::default();
     let mut side = Side { seen: BTreeMap::new(), reads_logs, target };
     side.skip_logs();
@@ -72,7 +73,7 @@ pub fn real(
 
 struct Side<'a, T> {
     target: &'a mut T,
-    /// How many lines of each log are filed already.
+    /// The number of lines already consumed from each node's log.
     seen: BTreeMap<Port, usize>,
     reads_logs: bool,
 }
@@ -106,14 +107,14 @@ impl<T: Stage> Side<'_, T> {
         came
     }
 
-    /// What was logged before the lesson began is not its doing.
+    /// Skips the log lines written before the lesson began.
     fn skip_logs(&mut self) {
         for port in self.target.ports() {
             self.seen.insert(port, self.target.log(port).map_or(0, |log| log.len()));
         }
     }
 
-    /// The lines since the last time; nothing if logs cannot be read here.
+    /// Returns the log lines written since the last call, or `None` if logs are not readable.
     fn new_lines(&mut self) -> Option<Vec<Logged>> {
         let mut lines: Vec<(Stamp, Logged)> = Vec::new();
         for node in self.target.ports() {
@@ -128,7 +129,7 @@ impl<T: Stage> Side<'_, T> {
     }
 }
 
-/// A client's name, as it stands before the `>` of its prompt.
+/// Returns a client's name as it appears before the `>` of its prompt.
 fn prompt_name(name: &ClientName) -> String {
     match name {
         ClientName::Cli => String::new(),

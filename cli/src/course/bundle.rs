@@ -1,7 +1,7 @@
-//! The files of a site: those of the page that the program carries, and a course beside them.
+//! The files of a site: the web app embedded in the CLI, plus a course.
 //!
-//! Browsers keep the files of one build together, so a site with other lessons is another build:
-//! every file names it anew.
+//! Browsers cache the files of one build together, so a site with other lessons gets a new build
+//! ID, which is rewritten in every file.
 
 use hashslot_core::lab::own_key;
 use hashslot_core::words::Digest;
@@ -10,25 +10,26 @@ use serde_json::json;
 use super::{Course, Text, address, outline};
 use crate::site;
 
-/// Where the texts lie, beside the page.
+/// The site directory that holds the lesson texts.
 pub const TEXTS: &str = "course";
-/// Without this file, GitHub Pages would turn the lessons into HTML.
+/// The name of the marker file that stops GitHub Pages from converting the lessons to HTML.
 pub const NO_JEKYLL: &str = ".nojekyll";
-/// In `sw.js`, this precedes the paths of all lessons, which are separated by spaces.
+/// The text in `sw.js` that precedes the space-separated paths of all lessons.
 pub const LESSONS_LEAD: &str = "const LESSONS = \"";
-/// How long the name of a build is.
+/// The length of a build ID, in hex digits.
 const BUILD_LENGTH: usize = 16;
 
-/// A file of the site: its path, and what is in it.
+/// A file of the site: its path and contents.
 pub type File = (String, Vec<u8>);
 
-/// The page as it is, with the lessons that come with the program.
+/// Returns the unmodified files of the web app, with the built-in lessons.
 pub fn page() -> Vec<File> {
     let files = site::FILES.iter().filter(|file| file.name != NO_JEKYLL);
     files.map(|file| (file.name.to_owned(), file.plain.to_vec())).collect()
 }
 
-/// The page with other lessons. `originals` are the same lessons with their notes.
+/// Returns the files of the web app with a custom course. `originals` are the same lessons as
+/// `texts`, with their teacher notes.
 pub fn with_course(course: &Course, texts: &[Text], originals: &[Text]) -> Vec<File> {
     let mut files = page();
     let old = site::build();
@@ -48,7 +49,8 @@ pub fn with_course(course: &Course, texts: &[Text], originals: &[Text]) -> Vec<F
             "worlds.json" => {
                 let first = format!("file={}", address(&texts[0].file));
                 let mut lessons = outline(texts);
-                // Earlier releases published the notes, which changed the lesson's key.
+                // Sites published with teacher notes stored progress under the key of the original
+                // text.
                 for (index, (text, original)) in texts.iter().zip(originals).enumerate() {
                     if text.source != original.source {
                         lessons[index]["former_key"] = own_key(&original.source).into();
@@ -57,7 +59,7 @@ pub fn with_course(course: &Course, texts: &[Text], originals: &[Text]) -> Vec<F
                 let offer = json!({ "served": false, "first": first, "course": lessons });
                 *bytes = offer.to_string().into_bytes();
             }
-            // Where there is no network, the texts and their outline are needed, too.
+            // Precache the lesson texts and their outline for offline use.
             "sw.js" => {
                 let text = String::from_utf8_lossy(bytes);
                 let more = format!("{LESSONS_LEAD}worlds.json {} ", paths.join(" "));
@@ -71,7 +73,7 @@ pub fn with_course(course: &Course, texts: &[Text], originals: &[Text]) -> Vec<F
     files
 }
 
-/// Puts one name in the place of another one of the same length.
+/// Replaces every occurrence of `old` with `new` in place. Both must have the same length.
 fn rename(bytes: &mut [u8], old: &str, new: &str) {
     assert_eq!(old.len(), new.len(), "the sections of a WebAssembly file keep their lengths");
     let mut at = 0;

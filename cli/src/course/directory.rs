@@ -1,4 +1,4 @@
-//! Writes a site into a directory, which may hold an older site and files of its owner.
+//! Writes a site into a directory that may hold an older site and the user's own files.
 //!
 //! All files are staged before the first one is replaced, so a full disk leaves the old site
 //! whole. The old site's service worker lists its files; nothing else is replaced or removed.
@@ -11,16 +11,16 @@ use super::bundle::{File, LESSONS_LEAD, NO_JEKYLL, TEXTS};
 use crate::failure::Failure;
 use crate::file::{self, Mode, shown};
 
-/// A file that only a site of hashslot has.
+/// A file whose presence identifies a hashslot site.
 const MARK: &str = "hashslot_bg.wasm";
 const SERVICE_WORKER: &str = "sw.js";
-/// The files of every site that its service worker need not list.
+/// Site files that the service worker need not list.
 const UNLISTED: [&str; 3] = ["index.html", SERVICE_WORKER, "worlds.json"];
 /// Files that only the sites of earlier releases have.
 const RETIRED: [&str; 3] = ["whole.js", "whole_bg.wasm", "study.css"];
 const STAGING: &str = ".hashslot.part";
 
-/// Writes the site. Refuses a directory in which it would replace a foreign file.
+/// Writes the site. Fails if that would overwrite a file that is not part of the old site.
 pub fn write(out: &Path, files: &[File]) -> Result<(), Failure> {
     let old = old_site(out, files)?;
     let is_foreign = |name: &str| !old.contains(name) && out.join(name).symlink_metadata().is_ok();
@@ -31,7 +31,7 @@ pub fn write(out: &Path, files: &[File]) -> Result<(), Failure> {
         )));
     }
     let staging = out.join(STAGING);
-    // A killed run may have left it.
+    // Remove a staging directory left by a killed run.
     let _ = fs::remove_dir_all(&staging);
     let written = stage(out, &staging, files).and_then(|()| install(out, &staging, files, &old));
     let _ = fs::remove_dir_all(&staging);
@@ -86,7 +86,7 @@ fn install(
     for path in stale.map(|name| out.join(name)).filter(|path| path.is_file()) {
         fs::remove_file(&path).map_err(|error| failed(&path, "deleted", &error))?;
     }
-    // These two go first: by them, the next run recognizes the files of an interrupted one.
+    // Install these two first: the next run uses them to recognize the files of an interrupted run.
     names.sort_by_key(|name| ![MARK, SERVICE_WORKER].contains(name));
     for name in names {
         let path = out.join(name);

@@ -1,10 +1,9 @@
-//! A course: lessons in their order, and what each of them needs first.
+//! A course: an ordered list of lessons with their prerequisites.
 //!
-//! It is the one that comes with the program, or the lessons of a folder. `texts` reads that
-//! folder; `page` writes the course page, with the index of `search`; `bundle` has the files of a
-//! site; `publish` is the command `hashslot site`, and `scorm` its package for learning platforms.
-//! Before it publishes, `references` checks pictures and links, and `notes` removes the notes for
-//! the teacher. `directory` writes the result.
+//! A course is either the built-in one or the lessons of a directory. This module reads the
+//! directory, renders the course page with its search index, and implements `hashslot site`,
+//! including the SCORM package for learning platforms. Before publishing, it checks pictures and
+//! links and strips the teacher notes.
 
 mod bundle;
 mod directory;
@@ -33,37 +32,37 @@ pub use texts::{Folder, Text, address};
 pub struct Course {
     title: String,
     entries: Vec<Entry>,
-    /// Only the built-in course has chapters, pictures and a path of one hour.
+    /// Only the built-in course has chapters, pictures and a one-hour track.
     is_built_in: bool,
 }
 
-/// A lesson in the list.
+/// One lesson of a course.
 #[derive(Debug)]
 struct Entry {
-    /// As other lessons name it: its file without number and ending.
+    /// The name used in `needs:`: the file name without number and extension.
     name: String,
-    /// What the address of the lab has behind its `#`.
+    /// The URL fragment that opens the lesson in the lab.
     address: String,
-    /// What the browser keeps the progress under.
+    /// The key under which the browser stores the lesson's progress.
     key: String,
     title: String,
     about: String,
     minutes: u32,
     /// The number in the list; the built-in first lesson has none.
     number: Option<usize>,
-    /// Its title in each variant. A student's variant has a key of its own, so the page recognizes
-    /// it by title.
+    /// The lesson's title in each variant. A student's variant has its own key, so the web app
+    /// recognizes it by title.
     variant_titles: BTreeSet<String>,
-    /// The terms of its text, for the search index.
+    /// The word stems of the lesson's text, for the search index.
     stems: BTreeSet<String>,
-    /// The lessons that come first, by their places in the course.
+    /// The prerequisites, as indices into the course's entries.
     needs: Vec<usize>,
-    /// How many lessons one behind the other it needs.
+    /// The length of the longest chain of prerequisites.
     depth: usize,
 }
 
 impl Course {
-    /// The lessons that come with the program.
+    /// Returns the built-in course.
     pub fn of_shelf() -> Course {
         let entries = course_order().map(|id| {
             let shelved = Shelf::find(id).expect("a test finds every lesson of the chapters");
@@ -74,8 +73,8 @@ impl Course {
         Course { title: "Learn Redis Cluster".to_owned(), entries, is_built_in: true }
     }
 
-    /// The lessons of a folder. A lesson that cannot be read stands there by the name of its file.
-    /// The error says which lesson needs one that is not there.
+    /// Builds a course from the lessons of a directory. A lesson that does not parse is listed
+    /// under its file name. Fails if a prerequisite is missing or cyclic.
     pub fn of_folder(title: String, texts: &[Text]) -> Result<Course, String> {
         Ok(Course { title, entries: arrange(read_folder(texts))?, is_built_in: false })
     }
@@ -92,7 +91,8 @@ pub(crate) fn outline(texts: &[Text]) -> Value {
     lessons.collect()
 }
 
-/// Lessons keep the numbers of their files if all have one, and are counted from 1 otherwise.
+/// Builds the entries for a directory's lessons. They keep the numbers of their files if all have
+/// one, and are numbered from 1 otherwise.
 fn read_folder(texts: &[Text]) -> Vec<(Entry, Vec<String>)> {
     let numbers: Option<Vec<usize>> = texts.iter().map(|text| number_of(&text.file)).collect();
     let numbers = numbers.unwrap_or_else(|| (1..=texts.len()).collect());
@@ -103,7 +103,7 @@ fn read_folder(texts: &[Text]) -> Vec<(Entry, Vec<String>)> {
     entries.collect()
 }
 
-/// A lesson of the list, and the names of those that it needs.
+/// Builds the entry for a lesson. Also returns the names of its prerequisites.
 fn read(
     file: &str,
     source: &str,
@@ -140,12 +140,12 @@ fn variant_titles(file: &str, source: &str) -> BTreeSet<String> {
     variants.filter_map(|text| Some(FrontMatter::parse(&text)?.title)).collect()
 }
 
-/// 3, for `03-redirects.md`.
+/// Parses the leading number of a file name: 3 for `03-redirects.md`.
 fn number_of(file: &str) -> Option<usize> {
     file.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok()
 }
 
-/// `redirects`, for `03-redirects.md` and for `redirects`.
+/// Strips the number and extension from a file name: `03-redirects.md` gives `redirects`.
 fn name_of(file: &str) -> &str {
     let stem = file.strip_suffix(".md").unwrap_or(file);
     let name = stem.trim_start_matches(|c: char| c.is_ascii_digit());
@@ -153,7 +153,8 @@ fn name_of(file: &str) -> &str {
     if name.is_empty() { stem } else { name }
 }
 
-/// Finds the lessons that others need, and how deep each one lies.
+/// Resolves prerequisite names to indices and computes each lesson's depth. Fails on an unknown
+/// name or a cycle.
 fn arrange(read: Vec<(Entry, Vec<String>)>) -> Result<Vec<Entry>, String> {
     let names: Vec<String> = read.iter().map(|(entry, _)| entry.name.clone()).collect();
     let mut entries = Vec::new();
@@ -165,7 +166,7 @@ fn arrange(read: Vec<(Entry, Vec<String>)>) -> Result<Vec<Entry>, String> {
         }
         entries.push(entry);
     }
-    // A chain of needs is no longer than there are lessons.
+    // Without a cycle, no chain of prerequisites is longer than the number of lessons.
     for _ in 0..=entries.len() {
         let depths: Vec<usize> = entries.iter().map(|entry| depth(entry, &entries)).collect();
         let is_settled = entries.iter().zip(&depths).all(|(entry, depth)| entry.depth == *depth);

@@ -1,7 +1,7 @@
 //! Removes the notes for the teacher, `<!-- ... -->`, from a lesson that goes to students.
 //!
-//! The page hides comments, but anybody can read the published file. A comment in code, in a
-//! command or in a reply is content, and stays.
+//! The web app hides comments, but the published file is public. A comment in code, in a command or
+//! in a reply is content, and is kept.
 
 use std::ops::Range;
 
@@ -68,7 +68,7 @@ fn notes(body: &str) -> Vec<Note> {
     notes
 }
 
-/// The closed comments of an HTML block. The page shows an unclosed one as text.
+/// Finds the closed comments in an HTML block. The web app shows an unclosed one as text.
 fn in_html(body: &str, block: Range<usize>) -> Vec<Note> {
     let mut notes = Vec::new();
     let mut from = block.start;
@@ -81,7 +81,7 @@ fn in_html(body: &str, block: Range<usize>) -> Vec<Note> {
     notes
 }
 
-/// The inline comments in those lines of a live block that are Markdown.
+/// Finds the inline comments in the Markdown lines of a live block.
 fn in_live_block(body: &str, block: Range<usize>, kind: &str) -> Vec<Note> {
     let is_markdown = |line: &str| match kind {
         "quiz" => true,

@@ -1,4 +1,4 @@
-//! The course page, `lessons.html`: the front door of a site.
+//! The course page, `lessons.html`: the landing page of a site.
 //!
 //! It is static HTML, so it renders at once and works without scripts. `web/static/lessons.js` adds
 //! progress, search and pictures. The page of the built-in course is the golden file
@@ -22,7 +22,7 @@ const HERO_FIGURE: &str = r#"<div class="course-live">
 "#;
 
 impl Course {
-    /// The whole page, for the files of this build.
+    /// Renders the course page; `build` is the build ID appended to asset URLs.
     pub fn page(&self, build: &str) -> String {
         let title = escaped(&self.title);
         let start = self.entries.first().map_or("index.html#page".to_owned(), href);
@@ -156,7 +156,7 @@ fn status(entry: &Entry) -> String {
     format!("<span class=\"course-time\"><span class=\"course-state\"></span> {minutes}</span>")
 }
 
-/// A text in HTML, between tags or in quotes.
+/// Escapes text for HTML content or a double-quoted attribute.
 pub fn escaped(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for letter in text.chars() {
@@ -181,7 +181,7 @@ mod tests {
     use super::*;
     use crate::course::Text;
 
-    /// Stands for the build in the files from which `cargo xtask site` makes the site.
+    /// The token that `cargo xtask site` replaces with the build ID.
     const BUILD: &str = "BUILD_OF_THE_SITE";
 
     #[test]

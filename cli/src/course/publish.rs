@@ -1,5 +1,5 @@
-//! `hashslot site FOLDER --out DIR`: a web site with the lessons of a folder, and the lab inside.
-//! With `--scorm`, the same as a package for a learning platform.
+//! `hashslot site FOLDER --out DIR`: publishes a directory of lessons and the lab as a static site.
+//! With `--scorm`, as a package for a learning platform.
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -77,7 +77,8 @@ pub fn run(args: &SiteArgs) -> Result<(), Failure> {
     Ok(())
 }
 
-/// All lessons of a folder, if each passes its test.
+/// Reads and tests all lessons in a directory. Prints the diagnostics and fails if any lesson has
+/// errors.
 fn read(path: &Path) -> Result<Vec<Text>, Failure> {
     let folder = Folder::new(path);
     let files = folder.files();
@@ -103,7 +104,7 @@ fn read(path: &Path) -> Result<Vec<Text>, Failure> {
     Err(Failure::new("nothing was published: correct these mistakes first"))
 }
 
-/// The mistakes of a lesson, or of the first of its variants that fails.
+/// Returns the errors of a lesson, or of its first failing variant.
 fn test(name: &str, source: &str) -> Vec<Diagnostic> {
     let lesson = match Lesson::parse(name, source) {
         Ok(lesson) => lesson,
@@ -122,7 +123,7 @@ fn test(name: &str, source: &str) -> Vec<Diagnostic> {
 
 fn play(lesson: Lesson) -> Vec<Diagnostic> {
     let player = Player::test(lesson.into());
-    // As in `hashslot test`, a reworded explanation is no mistake.
+    // As in `hashslot test`, a reworded explanation is not an error.
     let mistakes = player.findings().iter().filter(|finding| !finding.is_wording());
     mistakes.map(|finding| finding.diagnostic(player.lesson())).collect()
 }

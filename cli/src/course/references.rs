@@ -1,4 +1,4 @@
-//! Finds the pictures and lessons that a lesson refers to, and that its readers would not get.
+//! Finds broken picture and lesson links in a lesson.
 
 use std::fs;
 use std::path::Path;
@@ -12,8 +12,8 @@ use super::Folder;
 use super::notes::{body_start, parser};
 use super::texts::linked_file;
 
-/// A diagnostic for each missing picture and each link to a missing lesson in a lesson file.
-/// A file that does not parse has none; the caller reports its mistakes.
+/// Returns a diagnostic for each missing picture and each link to a missing lesson. Returns none
+/// for a file that does not parse; the caller reports those errors.
 pub fn broken_references(path: &Path) -> Vec<Diagnostic> {
     // A pipe cannot be read twice, and has no folder.
     let bytes = path.is_file().then(|| fs::read(path).ok()).flatten().unwrap_or_default();
@@ -50,7 +50,7 @@ fn is_local(address: &str) -> bool {
     !path.is_empty() && !path.contains(':') && !path.starts_with("//")
 }
 
-/// Message and help, unless [`Folder::read`] embeds the picture.
+/// Returns a message and help text if [`Folder::read`] would not embed the picture.
 fn picture_problem(folder: &Folder, address: &str, written: &str) -> Option<(String, String)> {
     let (problem, help) = match folder.picture(address) {
         Ok(_) if written.contains(address) => return None,
@@ -60,7 +60,8 @@ fn picture_problem(folder: &Folder, address: &str, written: &str) -> Option<(Str
     Some((format!("the picture `{address}` {problem}"), help.to_owned()))
 }
 
-/// Message and help, if the link names a Markdown file that is neither there nor built in.
+/// Returns a message and help text if the link names a Markdown file that neither exists nor is
+/// built in.
 fn link_problem(folder: &Folder, address: &str) -> Option<(String, String)> {
     let file = linked_file(address)?;
     let is_markdown = file.to_ascii_lowercase().ends_with(".md");

@@ -1,9 +1,10 @@
-//! A course as a package for learning platforms, by SCORM 1.2: its content packaging, and its
-//! run-time environment.
+//! Packages a course for learning platforms, following SCORM 1.2 (content packaging and run-time
+//! environment).
 //!
-//! A platform shows a page of the package in a frame, and gives it an object through which the page
-//! tells how far the student is. That page is `scorm.html`: it shows the lab in a frame of its own,
-//! and `scorm.js` reports the finished lessons. The lab only knows whose progress it stores.
+//! A platform shows a page of the package in a frame, and provides an API object for reporting the
+//! student's progress. That page is `scorm.html`: it shows the lab in a nested frame, and
+//! `scorm.js` reports the finished lessons. The lab itself is only given the identity under which
+//! to store progress.
 
 use hashslot_core::words::Digest;
 use serde_json::{Value, json};
@@ -15,10 +16,11 @@ use crate::archive::zipped;
 use crate::failure::Failure;
 
 const SCRIPT: &str = include_str!("scorm.js");
-/// `cmi.suspend_data` holds 4096 characters, and a finished lesson needs 8 of them.
+/// Maximum number of lessons: `cmi.suspend_data` holds 4096 characters, and a finished lesson
+/// needs 8.
 const LESSONS_MAX: usize = 500;
 
-/// The package, as the bytes of a ZIP file.
+/// Builds the SCORM package as a ZIP archive. Fails if the course has too many lessons.
 pub fn package(course: &Course, mut files: Vec<File>) -> Result<Vec<u8>, Failure> {
     if course.entries.len() > LESSONS_MAX {
         let said = format!("a SCORM package holds at most {LESSONS_MAX} lessons: split the course");
@@ -46,9 +48,9 @@ fn frame(course: &Course) -> String {
     )
 }
 
-/// A lesson for `scorm.js`. Its key changes with every edit, so the platform knows it by two ids:
-/// one of its file name and one of its title. It stays finished while either is unchanged.
-/// Platforms store these ids, so their derivation must never change.
+/// Describes a lesson for `scorm.js`. The lesson's key changes with every edit, so the platform
+/// tracks it by two IDs, derived from its file name and its title; it stays finished while either
+/// is unchanged. Platforms store these IDs, so their derivation must never change.
 fn describe(entry: &Entry, course: &Course) -> Value {
     let others = || course.entries.iter().filter(|other| !std::ptr::eq(*other, entry));
     let is_unique = |title: &&String| others().all(|it| !it.variant_titles.contains(*title));
@@ -68,7 +70,7 @@ fn id(kind: &str, text: &str) -> String {
     format!("{:08x}", digest.value() >> 32)
 }
 
-/// What is in the package, and what the platform shows first.
+/// Renders `imsmanifest.xml`, which lists the package's files and its entry page.
 fn manifest(course: &Course, files: &[File]) -> String {
     let title = escaped(&course.title);
     let files = files.iter().map(|(path, _)| format!("<file href=\"{}\"/>", escaped(path)));
@@ -96,7 +98,7 @@ mod tests {
     use super::*;
     use crate::course::Text;
 
-    /// Lessons of one name and one title.
+    /// Builds a course of `count` lessons that share one name and one title.
     fn namesakes(count: usize) -> Course {
         let source = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A\nminutes: 5\n\
             misconception: M\ncluster: { masters: 3 }\n---\n";

@@ -1,7 +1,7 @@
-//! The lessons of a folder, as the page gets them.
+//! Reads the lessons of a directory and prepares them for the web app.
 //!
-//! Pictures that lie beside a lesson come with it, in its text, and so also in what its author
-//! shares. Links to other lessons of the folder become addresses that the page knows.
+//! Pictures next to a lesson are embedded in its text, so they are included when it is shared.
+//! Links to other lessons in the directory are rewritten to URL fragments of the web app.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -15,19 +15,19 @@ use percent_encoding::percent_decode_str;
 
 use crate::lessons;
 
-/// A folder with lessons.
+/// A directory of lessons.
 #[derive(Clone, Debug)]
 pub struct Folder(PathBuf);
 
-/// A lesson, and the name of its file.
+/// A lesson's file name and source text.
 #[derive(Debug)]
 pub struct Text {
     pub file: String,
     pub source: String,
 }
 
-/// What the address of the page calls a file: its name without `.md`, of which mail programs and
-/// others leave everything as it is.
+/// Encodes a file name for the URL fragment: drops the extension, and writes every byte other than
+/// letters, digits and `-` as `_xx`, so that mail programs leave the link intact.
 pub fn address(file: &str) -> String {
     let stem = file.rsplit_once('.').map_or(file, |(stem, _)| stem);
     let mut address = String::new();
@@ -45,12 +45,12 @@ impl Folder {
         Folder(if path == Path::new("") { PathBuf::from(".") } else { path.to_owned() })
     }
 
-    /// The folder in which a file lies.
+    /// Returns the directory that contains `file`.
     pub fn of(file: &Path) -> Folder {
         Folder::new(file.parent().unwrap_or(Path::new("")))
     }
 
-    /// What the course is called: the first heading of its README, or the name of the folder.
+    /// Returns the course title: the first heading of the README, or else the directory name.
     pub fn title(&self) -> String {
         let readme = fs::read(self.0.join("README.md")).unwrap_or_default();
         let text = Document::read(&readme).map(|document| document.text).unwrap_or_default();
@@ -60,7 +60,7 @@ impl Folder {
         heading.map_or_else(|| name.to_string_lossy().into_owned(), |title| title.trim().to_owned())
     }
 
-    /// The names of the files that have the header of a lesson, in their order.
+    /// Returns the sorted names of the files that have lesson front matter.
     pub fn files(&self) -> Vec<String> {
         let entries = fs::read_dir(&self.0).into_iter().flatten().flatten();
         let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
@@ -69,7 +69,7 @@ impl Folder {
         files
     }
 
-    /// Whether a name is that of a file in this folder with the header of a lesson.
+    /// Whether `name` is a Markdown file directly in this directory that has lesson front matter.
     fn has_lesson(&self, name: &str) -> bool {
         let path = Path::new(name);
         let is_bare = path.file_name() == Some(path.as_os_str());
@@ -79,7 +79,8 @@ impl Folder {
             && lessons::beginning(&self.0.join(name)).is_ok_and(|head| lessons::has_header(&head))
     }
 
-    /// A lesson with what lies beside it. The error says why it cannot be had.
+    /// Reads a lesson, embedding its pictures and rewriting its links. Fails if the file is
+    /// unreadable or too large.
     pub fn read(&self, file: &str) -> Result<Text, String> {
         let path = self.0.join(file);
         let size = fs::metadata(&path).map_err(|error| error.to_string())?.len();
@@ -93,8 +94,8 @@ impl Folder {
         Ok(Text { file: file.to_owned(), source })
     }
 
-    /// The kind and the base64 of a picture in the folder or below it; a lesson from somebody else
-    /// gets no other file. The error is what is wrong with the picture, and what to do.
+    /// Returns the type and base64 contents of a picture. Only files in or below the directory are
+    /// read, since the lesson may be untrusted. The error holds the problem and a help text.
     pub(super) fn picture(&self, address: &str) -> Result<(&'static str, String), PictureError> {
         let missing = ("is missing", "put the file beside the lesson, or correct its name");
         let unreadable = ("cannot be read", "check the file's permissions");
@@ -115,7 +116,8 @@ impl Folder {
         self.0.join(path).is_file()
     }
 
-    /// Another lesson of the folder; the page shows it from its beginning.
+    /// Rewrites a link to another lesson in the directory as a `#file=` fragment, dropping any
+    /// anchor.
     fn link(&self, to: &str) -> Option<String> {
         let file = linked_file(to)?;
         self.has_lesson(&file).then(|| format!("#file={}", address(&file)))

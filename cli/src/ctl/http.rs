@@ -1,4 +1,4 @@
-//! Requests to the interface of a served cluster.
+//! HTTP client for the API of a served cluster.
 
 use std::time::Duration;
 
@@ -12,11 +12,11 @@ use ureq::{Agent, Body, Error};
 use crate::failure::Failure;
 use crate::terminal::without_credentials;
 
-/// A saved run may be long.
+/// The response size limit; high because a saved run may be large.
 const ANSWER_BYTES_MAX: u64 = 1 << 30;
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// A server that has a served cluster.
+/// A client for the HTTP API of `hashslot serve --redis`.
 pub struct Server {
     agent: Agent,
     url: String,

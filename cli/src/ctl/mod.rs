@@ -1,7 +1,6 @@
-//! `hashslot ctl`: speaks to a served cluster from the command line.
+//! `hashslot ctl`: controls a served cluster from the command line.
 //!
-//! It is a client of the HTTP interface and nothing more: what it can, `curl` can. `http` has the
-//! requests, `show` what people read of the answers.
+//! It is a plain client of the HTTP API, so `curl` can do everything it does.
 
 mod http;
 mod show;
@@ -143,7 +142,8 @@ pub fn run(args: &CtlArgs) -> Result<(), Failure> {
     }
 }
 
-/// What to write instead of words that `ctl` does not know: most likely they are a line.
+/// Returns the usage error for an unknown subcommand, suggesting `ctl do`, since it is most likely
+/// a script line.
 fn unknown(words: &[String]) -> Failure {
     let line = harmless(&words.join(" "));
     let is_verb = VERBS.iter().any(|verb| words.first().is_some_and(|word| word == verb.name));

@@ -1,4 +1,4 @@
-//! What people read of the answers.
+//! Formats API responses for the terminal.
 
 use std::io::Write;
 
@@ -57,7 +57,7 @@ pub fn printed(answer: &Value) -> Vec<String> {
     list(&answer["printed"]).iter().map(|line| text(line).to_owned()).collect()
 }
 
-/// Why a line was not done, although it could be read.
+/// Returns the reason if a line was valid but the cluster refused it.
 pub fn refusal(answer: &Value) -> Option<&str> {
     let first = answer["printed"].get(0)?.as_str()?;
     first.strip_prefix("(refused) ")
@@ -85,7 +85,7 @@ pub fn saved(answer: &Value) -> Vec<String> {
     vec![format!("{} bytes are in {}", answer["bytes"], text(&answer["file"]))]
 }
 
-/// `+6.310 s 7000 marks 7001 PFAIL`
+/// Formats an event, as in `+6.310 s 7000 marks 7001 PFAIL`.
 fn told(event: &Value) -> String {
     let micros = event["elapsed"].as_u64().unwrap_or_default();
     format!("+{}.{:03} s {}", micros / 1_000_000, micros / 1_000 % 1_000, text(&event["text"]))

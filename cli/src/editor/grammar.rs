@@ -1,9 +1,9 @@
-//! Colours for the live blocks of a lesson, as a TextMate grammar that goes into that of Markdown.
+//! Syntax highlighting for the live blocks of a lesson: a TextMate grammar injected into Markdown.
 
 use hashslot_core::world::step::VERBS;
 use serde_json::{Value, json};
 
-/// The names of the grammar, and of the one that it goes into.
+/// The scope name of the grammar.
 pub const SCOPE: &str = "markdown.hashslot.block";
 pub const MARKDOWN: &str = "text.html.markdown";
 

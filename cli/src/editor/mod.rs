@@ -1,4 +1,4 @@
-//! `hashslot editor`: what an editor needs to colour and complete lessons.
+//! `hashslot editor`: syntax highlighting and snippets for editing lessons.
 //!
 //! VS Code takes extensions as VSIX files: ZIP files with a manifest. Ours has no code, only a
 //! grammar and snippets, which many other editors read, too.
@@ -31,11 +31,11 @@ Exit codes:
   1  the file could not be written
   2  the file is another one, or the command line could not be understood";
 
-/// What the settings at the top of a lesson may be.
+/// The JSON schema of a lesson's front matter.
 const SCHEMA: &str = include_str!("front-matter.schema.json");
 const CONTENT_TYPES: &str = include_str!("content-types.xml");
 const MANIFEST: &str = include_str!("extension.vsixmanifest");
-/// What stands for the version in the manifest.
+/// The token in the manifest that is replaced with the version.
 const VERSION: &str = "VERSION";
 
 #[derive(Debug, Parser)]

@@ -1,4 +1,5 @@
-//! What an editor offers: each kind of block as `hashslot new` has it, and every verb.
+//! Editor snippets: one for each kind of block in the `hashslot new` template, and one for each
+//! verb.
 
 use hashslot_core::world::step::{VERBS, Verb};
 use serde_json::{Map, Value, json};
@@ -28,7 +29,7 @@ pub fn snippets() -> Value {
     Value::Object(all)
 }
 
-/// The example of a verb, in which the tabulator goes from number to number.
+/// Builds a verb's snippet from its example, with a tab stop at each number.
 fn offer(verb: &Verb) -> Value {
     let mut stops = 0;
     let mut word = |word: &str| {
@@ -46,7 +47,7 @@ fn offer(verb: &Verb) -> Value {
     })
 }
 
-/// A text in which nothing is a place to fill in.
+/// Escapes the characters that are special in snippet syntax.
 fn plain(text: &str) -> String {
     text.replace('\\', "\\\\").replace('$', "\\$").replace('}', "\\}")
 }

@@ -1,4 +1,4 @@
-//! `hashslot explore`: the machine looks for the run in which a promise is broken.
+//! `hashslot explore`: searches for runs that violate a property.
 
 mod report;
 mod shard;
@@ -127,7 +127,7 @@ pub fn run(args: &ExploreArgs) -> Result<(), Failure> {
         report.tell(search.settled())?;
         let is_over = is_interrupted.load(Ordering::Relaxed)
             || args.runs.is_none() && begun.elapsed() >= within;
-        // A run that is being made short is as good as found, so only the seeds are broken off.
+        // A run that is being shrunk is already a result, so stop only between seeds.
         let was_seed = std::mem::replace(&mut played, search.seeds_played()) < played;
         Ok(if is_over && was_seed { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
     })?;
@@ -148,7 +148,7 @@ pub fn run(args: &ExploreArgs) -> Result<(), Failure> {
 impl ExploreArgs {
     fn search(&self) -> Result<Search, String> {
         let ExploreArgs { masters, node_timeout, broken_rule, .. } = *self;
-        // Rules of elections matter only where replicas compete.
+        // Election rules matter only when replicas compete.
         let (replicas, usual) = match broken_rule {
             Some(_) => (2, &[Quarry::Invariant][..]),
             None => (1, &Quarry::HAZARDS[..]),
@@ -164,7 +164,8 @@ impl ExploreArgs {
     }
 }
 
-/// Whether Ctrl-C was pressed. A second one ends the program at once.
+/// Installs a Ctrl-C handler and returns the flag it sets. A second Ctrl-C exits the process
+/// immediately.
 fn hear_ctrl_c() -> Result<Arc<AtomicBool>, Failure> {
     let is_pressed = Arc::new(AtomicBool::new(false));
     let heard = is_pressed.clone();

@@ -1,4 +1,4 @@
-//! Finds on their way out, to the terminal and into files; and back in, to be merged.
+//! Prints search results and writes their lessons; reads results back for `--merge`.
 
 use std::io::Write;
 use std::path::PathBuf;
@@ -14,7 +14,7 @@ use crate::studies::{read_text, unreadable};
 use crate::terminal::{Ink, Terminal, harmless};
 use crate::variant::{self, page_of};
 
-/// Tells each trouble once.
+/// Reports search results, at most one per property.
 pub struct Report<'a> {
     args: &'a ExploreArgs,
     page: Option<&'a str>,
@@ -34,7 +34,7 @@ impl<'a> Report<'a> {
         Ok(Report { args, page: args.link.as_deref().map(page_of).transpose()?, told: Vec::new() })
     }
 
-    /// Prints the finds that are new, and writes their lessons if there is a folder for them.
+    /// Prints the results not yet reported, and writes their lessons if `--out` is given.
     pub fn tell<'f>(&mut self, all: impl IntoIterator<Item = &'f Found>) -> Result<(), Failure> {
         for found in all {
             if !self.told.contains(&found.trouble) {
@@ -63,11 +63,12 @@ impl<'a> Report<'a> {
     }
 }
 
-/// The best find of each trouble in these files, whatever their order.
+/// Reads `explore --json` output and returns the best result for each property, regardless of file
+/// order.
 pub fn best_of(files: &[PathBuf]) -> Result<Vec<Found>, Failure> {
     let mut best = Vec::new();
     for path in files {
-        // The log of a container also has what the program said to people.
+        // Skip non-JSON lines: a container log also holds human-readable messages.
         let text = read_text(path)?;
         for (number, line) in
             (1..).zip(text.lines().map(str::trim)).filter(|(_, line)| line.starts_with('{'))

@@ -1,10 +1,11 @@
-//! The part of all seeds that one machine plays.
+//! Splits the seeds of a search across machines.
 
 use std::str::FromStr;
 
 use hashslot_core::study::Seeds;
 
-/// Which part of the seeds is played here. Who counts from 0 writes the last part as the first.
+/// The subset of seeds that this machine runs, written `I/N`. `I` is one-based; 0 means the same as
+/// `N`, so zero-based numbering also works.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Shard {
     number: u64,
@@ -12,12 +13,12 @@ pub struct Shard {
 }
 
 impl Shard {
-    /// So many of its seeds, if this is the first of all.
+    /// Returns `count` seeds of this shard, for a search that starts at `seed`.
     pub fn seeds(self, seed: u64, count: u64) -> Seeds {
         Seeds { first: self.first(seed), stride: self.count, count }
     }
 
-    /// The first of its seeds, if this is the first of all.
+    /// Returns the first seed of this shard, for a search that starts at `seed`.
     fn first(self, seed: u64) -> u64 {
         seed.wrapping_add(self.number.checked_sub(1).unwrap_or(self.count - 1))
     }

@@ -1,4 +1,5 @@
-//! `hashslot export KIND [LESSON]`: what starts a real cluster like the one of a lesson.
+//! `hashslot export KIND [LESSON]`: generates deployment files for a real cluster shaped like a
+//! lesson's.
 
 mod secrets;
 
@@ -90,7 +91,8 @@ struct Image {
     image: Option<String>,
 }
 
-/// Only what can be part of such a name: it is written into a file as it is.
+/// Validates an image name. The character set is restricted because the name is written to the
+/// output unescaped.
 fn image_name(text: &str) -> Result<String, String> {
     let is_part = |c: char| c.is_ascii_alphanumeric() || "._-/:@".contains(c);
     match !text.is_empty() && text.chars().all(is_part) {
@@ -185,7 +187,7 @@ fn check_size(nodes: usize) -> Result<(), Failure> {
 }
 
 impl What {
-    /// What is to be built; the nodes will be found by some names.
+    /// Builds the deployment plan. `names` maps a node count to the host names for the certificate.
     fn plan(
         &self,
         first_port: u16,
@@ -213,7 +215,7 @@ impl What {
         Ok(Plan::new(shape, first_port, image, secrets))
     }
 
-    /// Makes what keeps others out, and writes it beside the file.
+    /// Generates certificates and passwords, and writes them to `secrets` next to the output file.
     fn make_secrets(&self, names: &[String], version: Version) -> Result<Secrets, Failure> {
         let file = self.out.as_deref().unwrap_or(Path::new(""));
         let folder = file.with_file_name("secrets");
@@ -234,14 +236,14 @@ impl What {
         let Some(path) = &self.out else {
             return Ok(output::stdout().write_all(text.as_bytes())?);
         };
-        // There may be keys in it.
+        // The file may contain private keys.
         file::write(path, text.as_bytes(), if self.secure { Mode::Private } else { Mode::New })?;
         let shown = file::shown(path);
         errln!("wrote  {shown}; its first lines say how to use it");
         Ok(())
     }
 
-    /// Sees to it that the file has a folder. Nothing is written if it exists itself.
+    /// Creates the output file's directory. Fails if the file already exists.
     fn make_room(&self) -> Result<(), Failure> {
         let Some(path) = &self.out else { return Ok(()) };
         let shown = harmless(&path.display().to_string());
@@ -253,8 +255,8 @@ impl What {
     }
 }
 
-/// The cluster with which a lesson begins. If it begins with empty nodes, the one that its steps
-/// build.
+/// Returns the cluster that a lesson starts with or, if it starts with empty nodes, the one its
+/// steps build.
 fn world_of(name: &OsString) -> Result<World, Failure> {
     let lesson = read_lesson(name)?;
     let is_built = lesson.front.cluster.empty > 0;

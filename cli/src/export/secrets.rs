@@ -1,4 +1,4 @@
-//! What keeps others out: certificates, users, and a password for each of them.
+//! The secrets of an exported cluster: certificates, ACL users and their passwords.
 
 use std::fs;
 use std::io;
@@ -19,7 +19,7 @@ const PASSWORD_BYTES: usize = 24;
 const SLOT_MIGRATION: &str =
     " ~* +@write -flushall -flushdb +select +multi +exec +cluster|syncslots";
 
-/// For nodes with these names and addresses.
+/// Generates the secrets for nodes with these host names and IP addresses.
 pub fn make(names: &[String], version: Version) -> io::Result<Secrets> {
     let [admin, app, replica] = [password()?, password()?, password()?];
     let made = Certificates::make(names)?;
@@ -41,7 +41,7 @@ pub fn make(names: &[String], version: Version) -> io::Result<Secrets> {
     ]))
 }
 
-/// Writes them into a new folder that only its owner can open; all of them or none.
+/// Writes the secrets into a new owner-only directory. On failure, the directory is removed.
 ///
 /// The files have mode 0644 whatever the umask is: Compose mounts each of them with its mode and
 /// owner into a container that runs as another user.

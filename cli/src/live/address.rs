@@ -10,10 +10,10 @@ use crate::terminal::{harmless, without_credentials};
 
 const DEFAULT_PORT: u16 = 6379;
 
-/// A server, and the credentials that its URL holds. `Display` and `Debug` leave these out.
+/// A server address and the credentials from its URL. `Display` and `Debug` omit the credentials.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Address {
-    /// An IP address without brackets, or a name.
+    /// A host name, or an IP address without brackets.
     pub host: String,
     pub port: u16,
     /// Whether the scheme is `rediss` or `valkeys`.

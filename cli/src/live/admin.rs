@@ -1,4 +1,4 @@
-//! Asking nodes beside the script: one connection to each, which no client sees.
+//! Out-of-band queries to real nodes: one connection per node, separate from the script's clients.
 
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
@@ -10,12 +10,12 @@ use hashslot_core::world::step::Port;
 
 use super::call::Connection;
 
-/// How long a node may take to answer before it is taken for dead.
+/// How long a node may take to reply before it is considered dead.
 const PATIENCE: Duration = Duration::from_millis(1_000);
-/// How long a node may take to answer that is likely to be busy.
+/// The reply timeout for a node that is probably busy.
 const GLANCE: Duration = Duration::from_millis(60);
 
-/// The connections.
+/// A cache of administrative connections, one per node.
 pub struct Admin {
     open: BTreeMap<Port, Connection>,
     patience: Duration,
@@ -28,12 +28,13 @@ impl Default for Admin {
 }
 
 impl Admin {
-    /// For nodes that are likely to be busy: they are left alone soon.
+    /// Creates a cache with a short timeout, for nodes that are probably busy.
     pub fn glancing() -> Admin {
         Admin { patience: GLANCE, ..Admin::default() }
     }
 
-    /// The reply of the node at this place; `None` if it does not answer.
+    /// Sends a command to the node at `place`, reconnecting if needed. Returns `None` if it does
+    /// not reply.
     pub fn ask(&mut self, port: Port, place: SocketAddrV4, words: &[&str]) -> Option<Reply> {
         if let Some(connection) = self.open.get_mut(&port) {
             match connection.say(words) {
@@ -52,7 +53,7 @@ impl Admin {
         Some(reply)
     }
 
-    /// The same for a reply that is a text.
+    /// Sends a command and returns its string reply; `None` for no reply or another reply type.
     pub fn text(&mut self, port: Port, place: SocketAddrV4, words: &[&str]) -> Option<String> {
         match self.ask(port, place, words)? {
             Reply::Bulk(text) | Reply::Verbatim { text, .. } => {

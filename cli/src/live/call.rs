@@ -1,4 +1,4 @@
-//! A connection to a real server, with or without TLS: a call, and its reply as it came.
+//! A blocking RESP connection to a real server, with or without TLS.
 
 use std::io::{self, Read, Write};
 use std::net::{SocketAddr, TcpStream};
@@ -10,16 +10,16 @@ use hashslot_core::data::{Reply, decode_reply, encode_call};
 use tokio_rustls::rustls::pki_types::ServerName;
 use tokio_rustls::rustls::{ClientConfig, ClientConnection, Stream};
 
-/// A client of a real server that waits for each reply.
+/// A blocking client connection to a real server.
 pub struct Connection {
     stream: TcpStream,
     tls: Option<Box<ClientConnection>>,
     buffer: BytesMut,
-    /// What has come of the reply that is being read.
+    /// The raw bytes received so far for the reply being read.
     raw: BytesMut,
 }
 
-/// A reply, and the bytes in which it came.
+/// A decoded reply and its raw bytes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Answer {
     pub reply: Reply,
@@ -27,7 +27,7 @@ pub struct Answer {
 }
 
 impl Connection {
-    /// Connects; each reply may then take that long.
+    /// Connects to a server. `patience` limits the connect and each later read and write.
     pub fn open(to: impl Into<SocketAddr>, patience: Duration) -> io::Result<Connection> {
         let stream = TcpStream::connect_timeout(&to.into(), patience)?;
         stream.set_nodelay(true)?;
@@ -36,7 +36,7 @@ impl Connection {
         Ok(Connection { stream, tls: None, buffer: BytesMut::new(), raw: BytesMut::new() })
     }
 
-    /// Makes the TLS handshake on a new connection. `name` is the server's, for SNI.
+    /// Performs the TLS handshake on a new connection. `name` is the server name for SNI.
     pub fn start_tls(&mut self, config: Arc<ClientConfig>, name: &str) -> io::Result<()> {
         let name = ServerName::try_from(name.to_owned()).map_err(io::Error::other)?;
         let mut tls = ClientConnection::new(config, name).map_err(io::Error::other)?;
@@ -49,7 +49,7 @@ impl Connection {
         Ok(())
     }
 
-    /// Sends a call and waits for its reply.
+    /// Sends a command and waits for its reply.
     pub fn call(&mut self, args: &[Bytes]) -> io::Result<Answer> {
         match &mut self.tls {
             Some(tls) => Stream::new(&mut **tls, &mut self.stream).write_all(&encode_call(args))?,
@@ -58,14 +58,14 @@ impl Connection {
         self.read()
     }
 
-    /// The same for words.
+    /// Sends a command given as strings and returns its decoded reply.
     pub fn say(&mut self, words: &[&str]) -> io::Result<Reply> {
         let args: Vec<Bytes> =
             words.iter().map(|word| Bytes::copy_from_slice(word.as_bytes())).collect();
         Ok(self.call(&args)?.reply)
     }
 
-    /// Waits for the next reply, or push.
+    /// Waits for the next reply or push message.
     pub fn read(&mut self) -> io::Result<Answer> {
         loop {
             if let Some(reply) = decode_reply(&mut self.buffer).map_err(io::Error::other)? {

@@ -1,9 +1,8 @@
-//! Removing what earlier runs have left behind.
+//! Removes the leftovers of earlier runs.
 //!
-//! A run clears up after itself, and so it does when it is interrupted. What is left if it was
-//! killed, or was told to leave its nodes for somebody who wants to look around, is found here: by
-//! the owner that is written on it. What belongs to a run that goes on stays, and what has no such
-//! mark is nobody's business.
+//! A run cleans up after itself, even when interrupted. It leaves resources behind only if it was
+//! killed or asked to keep its nodes. These are found by their owner mark. Resources of an active
+//! run, and unmarked ones, are not touched.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,7 +14,8 @@ use super::folder::Folder;
 use super::owner::Owner;
 use super::{firewall, ground};
 
-/// Removes leftovers of processes and of containers; a line for each, and for what was left alone.
+/// Removes leftover processes, directories, firewall tables and containers. Returns one message for
+/// each item removed or skipped.
 pub fn clean() -> Vec<String> {
     let mut told = Vec::new();
     for (folder, owner) in Folder::all() {
@@ -42,10 +42,10 @@ pub fn clean() -> Vec<String> {
     told
 }
 
-/// Ends the processes that work in a folder, and removes it.
+/// Kills the processes running in a directory, and removes it.
 fn remove_folder(folder: &Path, told: &mut Vec<String>) {
     for (pid, name) in workers(folder) {
-        // One that has ended meanwhile needs no ending.
+        // The process may have exited in the meantime.
         let _ = kill_process(pid, Signal::KILL);
         told.push(format!("ended {name}, process {}", pid.as_raw_nonzero()));
     }
@@ -56,7 +56,8 @@ fn remove_folder(folder: &Path, told: &mut Vec<String>) {
     });
 }
 
-/// The processes that work in a folder or below, where the system tells which do.
+/// Returns the PID and name of each process whose working directory is in or below `folder`. Empty
+/// without `/proc`.
 fn workers(folder: &Path) -> Vec<(Pid, String)> {
     let folder = fs::canonicalize(folder).unwrap_or_else(|_| folder.to_owned());
     let processes = fs::read_dir("/proc").into_iter().flatten().flatten();

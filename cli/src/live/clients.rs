@@ -1,8 +1,8 @@
-//! The simulator's clients on real sockets.
+//! Runs the simulator's clients on real sockets.
 //!
-//! How a client follows redirects, what it remembers and when it loses patience is decided by the
-//! state machine of `core`; here its effects are performed. Each connection has a thread that
-//! connects and reads; what arrives goes through one channel, and is translated on its way.
+//! The core crate's client state machine handles redirects, the slot cache and timeouts; this
+//! module performs its effects. Each connection has a thread that connects and reads. All input
+//! arrives through one channel, and its addresses and IDs are translated to those of the script.
 
 use std::collections::BTreeMap;
 use std::io::{Read, Write};
@@ -25,15 +25,15 @@ use super::tongue::Tongue;
 /// How long the kernel tries to connect (Linux: `tcp_syn_retries`).
 const CONNECT_MAX: Duration = Duration::from_secs(127);
 
-/// If a reply comes as fast as this, it is printed before what other clients hear in the meantime.
+/// If a reply arrives within this time, it is printed before what other clients received meanwhile.
 const AT_ONCE: Duration = Duration::from_millis(400);
 
-/// When patience is lost, it takes a moment to say so.
+/// Extra wait after a client's timeout, so that it can report that it is still waiting.
 const MOMENT: Duration = Duration::from_millis(1);
-/// How often it is asked whether all of it is wanted any more.
+/// The interval at which a wait checks for an interrupt.
 const PAUSE: Duration = Duration::from_millis(100);
 
-/// What a client noticed.
+/// An event observed by a client.
 #[derive(Clone, Debug)]
 pub struct Noted {
     pub client: ClientName,
@@ -41,16 +41,16 @@ pub struct Noted {
     pub note: ClientNote,
 }
 
-/// All clients of a script.
+/// The clients of a script, connected to real nodes.
 pub struct Clients {
     begun: Instant,
     users: Vec<User>,
     inbox: Receiver<Arrival>,
     outbox: Sender<Arrival>,
     noted: Vec<Noted>,
-    /// What others noticed while a client got its reply at once.
+    /// Events of other clients, deferred because one client got an immediate reply.
     later: Vec<Noted>,
-    /// What every connection says first.
+    /// The credentials that every new connection sends first.
     login: Option<Login>,
     patience: Span,
 }
@@ -61,14 +61,14 @@ struct User {
     links: BTreeMap<ConnId, Link>,
 }
 
-/// A connection; without a stream while it is being opened.
+/// A client connection. `stream` is `None` while connecting.
 #[derive(Default)]
 struct Link {
     stream: Option<TcpStream>,
     rest: BytesMut,
 }
 
-/// What a connection's thread has to tell.
+/// A message from a connection's reader thread.
 struct Arrival {
     user: usize,
     conn: ConnId,
@@ -83,8 +83,8 @@ enum What {
 }
 
 impl Clients {
-    /// Clients whose users wait so long for an answer before the next step is done. If there is a
-    /// login, they say it wherever they connect.
+    /// Creates an empty set of clients. `patience` is how long a step waits for a reply before the
+    /// script continues. `login`, if given, is sent on every connection.
     pub fn new(patience: Span, login: Option<Login>) -> Clients {
         let (outbox, inbox) = channel();
         Clients {
@@ -103,18 +103,18 @@ impl Clients {
         self.users.iter().any(|user| user.name == *name)
     }
 
-    /// A new client that begins at the node `via`, as the script calls it.
+    /// Adds a client whose first node is `via`, an address in the script's terms.
     pub fn add(&mut self, name: ClientName, kind: ClientKind, via: Endpoint) {
         let client = Client::new(kind, via).with_patience(self.patience);
         self.users.push(User { name, client, links: BTreeMap::new() });
     }
 
-    /// Whether a client waits for an answer.
+    /// Whether the named client is waiting for a reply.
     pub fn is_waiting(&self, name: &ClientName) -> bool {
         self.users.iter().any(|user| user.name == *name && user.client.unanswered() > 0)
     }
 
-    /// Whether a client waits for an answer of the node at this place, as the script calls it.
+    /// Whether any client is waiting for a reply from `node`, an address in the script's terms.
     pub fn has_one_waiting_at(&self, node: Endpoint) -> bool {
         let mut clients = self.users.iter().map(|user| &user.client);
         clients.any(|client| client.unanswered() > 0 && client.at() == node)
@@ -126,11 +126,12 @@ impl Clients {
         }
     }
 
-    /// Has a client ask, and waits for its answer until `(waiting)` is printed.
+    /// Sends a command from the named client, and waits until the reply arrives or `(waiting)` is
+    /// printed.
     ///
-    /// A node sends the reply to PUBLISH before another node can tell its listeners. But each
-    /// connection is read by a thread of its own, and chance decides which of them is first. So
-    /// what others hear at that moment is kept for the next step.
+    /// A node sends the reply to PUBLISH before another node can notify its subscribers, but each
+    /// connection has its own reader thread, so the observed order is a race. Events that other
+    /// clients receive at that time are therefore deferred to the next step.
     pub fn ask_and_wait(&mut self, name: &ClientName, args: &[Bytes], names: &impl Tongue) {
         let asked = Instant::now();
         let limit = asked + Duration::from_micros(self.patience.micros()) + MOMENT;
@@ -149,7 +150,7 @@ impl Clients {
         }
     }
 
-    /// Lets time pass, in which clients may hear something.
+    /// Processes client I/O for the given duration, or until interrupted.
     pub fn live_for(&mut self, span: Duration, names: &impl Tongue) {
         let limit = Instant::now() + span;
         while Instant::now() < limit && !stop::is_wanted() {
@@ -157,12 +158,13 @@ impl Clients {
         }
     }
 
-    /// What was noticed since this was last asked.
+    /// Drains the client events collected so far.
     pub fn take_notes(&mut self) -> Vec<Noted> {
         std::mem::take(&mut self.noted)
     }
 
-    /// Lets the clients live until a moment, or until something has arrived.
+    /// Processes client I/O and timers, blocking until some input arrives, a timer fires, or
+    /// `until`.
     pub fn live_a_little(&mut self, until: Instant, names: &impl Tongue) {
         self.noted.append(&mut self.later);
         self.wake(names);
@@ -222,7 +224,7 @@ impl Clients {
         }
     }
 
-    /// Hands an input to a client and performs its effects.
+    /// Passes an input to a client's state machine and performs its effects.
     fn hand(&mut self, index: usize, input: ClientInput, names: &impl Tongue) {
         let now = self.now();
         let mut effects = Vec::new();
@@ -239,7 +241,7 @@ impl Clients {
                 ClientEffect::Send { conn, bytes } => {
                     let stream = user.links.get(&conn).and_then(|link| link.stream.as_ref());
                     if let Some(mut stream) = stream {
-                        // Its thread tells of a connection that has ended.
+                        // The reader thread reports a closed connection.
                         let _ = stream.write_all(&call_to_real(bytes, names));
                     }
                 }
@@ -267,13 +269,14 @@ impl Drop for Clients {
     }
 }
 
-/// Closes both ways, which ends the connection's thread.
+/// Shuts down both directions, which ends the connection's reader thread.
 fn close(stream: &TcpStream) {
-    // One that the other side has closed needs no closing.
+    // The peer may have closed it already.
     let _ = stream.shutdown(Shutdown::Both);
 }
 
-/// The life of a connection.
+/// The body of a connection's thread: connects, authenticates, then forwards received bytes until
+/// the connection closes.
 fn carry(
     place: Option<SocketAddr>,
     (user, conn): (usize, ConnId),
@@ -310,7 +313,7 @@ fn carry(
     }
 }
 
-/// The call of a client with real addresses and ids.
+/// Rewrites an encoded command from the script's addresses and IDs to the real ones.
 fn call_to_real(bytes: Bytes, names: &impl Tongue) -> Bytes {
     match decode_call(&mut BytesMut::from(&bytes[..])) {
         Ok(Some(args)) => encode_call(&names.call_to_real(&args)),
@@ -318,7 +321,7 @@ fn call_to_real(bytes: Bytes, names: &impl Tongue) -> Bytes {
     }
 }
 
-/// The whole replies among these bytes, in the names of the script.
+/// Consumes the complete replies in `rest` and re-encodes them with the script's addresses and IDs.
 fn translated(rest: &mut BytesMut, names: &impl Tongue) -> Bytes {
     let mut out = BytesMut::new();
     while let Ok(Some(reply)) = decode_reply(rest) {
@@ -328,7 +331,8 @@ fn translated(rest: &mut BytesMut, names: &impl Tongue) -> Bytes {
     out.freeze()
 }
 
-/// A protocol in which a reply is read back as it is: RESP3 knows but one null.
+/// Returns a protocol in which the reply round-trips: RESP2 if it has a null array, since RESP3 has
+/// only one null.
 fn protocol_of(reply: &Reply) -> Protocol {
     match has_null_array(reply) {
         true => Protocol::Resp2,

@@ -1,8 +1,8 @@
-//! A stage of real nodes: takes a line of a script, and says what it printed.
+//! A cluster of real nodes that executes script lines and returns their output.
 //!
-//! Each step is done by whatever does it on a real machine; one that cannot be done says so, as
-//! `(refused)` with the reason, and is never passed over. Time is real: `$ run 5s` takes five
-//! seconds. Conditions are asked for every few milliseconds.
+//! Each step maps to the corresponding real operation. A step that cannot be executed prints
+//! `(refused)` with the reason, and is never silently skipped. Time is real: `$ run 5s` takes five
+//! seconds. Conditions are polled every few milliseconds.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -26,7 +26,7 @@ use super::nodes::{NODES_CONF, Nodes, Options, Persistence, Verdict};
 use super::paths::packet_type;
 use super::{Names, Program, Standing, Target, Topology, Trouble, founding, judge, settings};
 
-/// A stage: nodes, clients, and how all are called.
+/// Real nodes, the script's clients, and the mapping between real and script addresses and IDs.
 pub struct Cluster {
     clients: Clients,
     admin: Admin,
@@ -34,7 +34,7 @@ pub struct Cluster {
     nodes: Box<dyn Nodes>,
     names: Names,
     ids: BTreeMap<Port, NodeId>,
-    /// The simulated nodes, of which only the ids are of use.
+    /// A simulated world with the same setup, used only for its node IDs.
     namesakes: World,
 }
 
@@ -44,7 +44,8 @@ impl Cluster {
         Cluster::with_settings(program, setup, Persistence::Keep, &[])
     }
 
-    /// The same with further settings, as in redis.conf.
+    /// Starts the nodes of a setup as processes with extra redis.conf settings, and forms its
+    /// cluster.
     pub fn with_settings(
         program: &Program,
         setup: &Setup,
@@ -83,7 +84,7 @@ impl Cluster {
         &*self.nodes
     }
 
-    /// The nodes, for what no line of a script says.
+    /// Mutable access to the nodes, for operations that have no script step.
     pub fn nodes_mut(&mut self) -> &mut dyn Nodes {
         &mut *self.nodes
     }
@@ -101,15 +102,16 @@ impl Cluster {
         self.ids.get(&port).copied()
     }
 
-    /// The reply of a node to a question beside the script, as it came; `None` if it does not run.
+    /// Sends an out-of-band command and returns the untranslated reply; `None` if the node is not
+    /// running or does not reply.
     pub fn ask_node(&mut self, port: Port, words: &[&str]) -> Option<Reply> {
         let place = self.open_door(port)?;
         self.admin.ask(port, place, words)
     }
 
-    /// The same for who only looks: a node at which a client waits may be busy with it, and is not
-    /// waited for, since the time of the lesson passes meanwhile. Any other node that does not
-    /// answer at once is one on a machine under load.
+    /// Like [`Cluster::ask_node`], but with a short timeout if a client is waiting on the node: the
+    /// node may be blocked, and waiting would use up lesson time. Other nodes get the full timeout,
+    /// since slowness there means a loaded machine.
     pub fn glance(&mut self, port: Port, words: &[&str]) -> Option<Reply> {
         let place = self.open_door(port)?;
         let is_busy = self.clients.has_one_waiting_at(endpoint(port));
@@ -122,18 +124,18 @@ impl Cluster {
         self.admin.text(port, place, words)
     }
 
-    /// Where a node that runs is to be asked.
+    /// Returns the address for out-of-band commands, or `None` if the node is not running.
     fn open_door(&self, port: Port) -> Option<SocketAddrV4> {
         let is_running = self.nodes.standing(port) == Some(Standing::Running);
         self.nodes.door(port).filter(|_| is_running)
     }
 
-    /// A node's CLUSTER NODES.
+    /// Returns a node's parsed `CLUSTER NODES` reply.
     pub fn topology(&mut self, port: Port) -> Option<Topology> {
         Topology::parse(&self.ask_text(port, &["CLUSTER", "NODES"])?)
     }
 
-    /// Does a line; what it prints.
+    /// Executes a script line and returns its output.
     pub fn perform(&mut self, line: &Line) -> Vec<String> {
         let mut printed = Vec::new();
         let verdict = match line {
@@ -158,13 +160,14 @@ impl Cluster {
         printed
     }
 
-    /// The lines of a node's file, in the names of the script.
+    /// Splits a node's file into lines, translated to the script's addresses and IDs.
     fn lines_of(&self, text: &str) -> Vec<String> {
         let text = self.names.text_to_script(text.as_bytes());
         text.lines().map(str::to_owned).collect()
     }
 
-    /// Does a step, and takes as long as it takes; what clients noticed, and whether it was done.
+    /// Executes a step, blocking until it is complete. Returns the client events and whether the
+    /// step succeeded.
     pub fn apply(&mut self, step: &Step) -> (Vec<Noted>, Verdict) {
         let verdict = match self.namesakes.with_ids(step).map(Cow::into_owned) {
             Ok(step) => self.follow(&step),
@@ -191,7 +194,7 @@ impl Cluster {
         })
     }
 
-    /// Whether every node says that it has no such command.
+    /// Whether every node reports, through `COMMAND INFO`, that it has no command `name`.
     fn is_unknown(&mut self, name: &str) -> bool {
         self.nodes.ports().into_iter().all(|port| {
             let Some(Reply::Array(found)) = self.ask_node(port, &["COMMAND", "INFO", name]) else {
@@ -251,7 +254,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// The clients that belong to the prompts come to be when first used.
+    /// Creates the implicit client of a prompt on first use. Fails for an undeclared named client.
     fn make_client(&mut self, name: &ClientName) -> Verdict {
         if self.clients.has(name) {
             return Ok(());
@@ -299,7 +302,7 @@ impl Cluster {
         self.get_to_know(port)
     }
 
-    /// Learns a node's address and id, and what the script calls them.
+    /// Queries a node's address and ID, and registers their script equivalents.
     fn get_to_know(&mut self, port: Port) -> Verdict {
         let silent = || Trouble::new(format!("{port} does not report its id"));
         let place = self.nodes.place(port).ok_or_else(silent)?;
@@ -319,7 +322,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Does something to the path between two nodes.
+    /// Applies `act` to the link between two nodes, in one or both directions. Fails for `outside`.
     fn between(
         &mut self,
         from: Party,
@@ -365,7 +368,8 @@ impl Cluster {
         Ok(())
     }
 
-    /// Where a target cannot tell messages by their sender, a node may do it if there is but one.
+    /// Drops bus messages of one type. If the target cannot filter by sender, falls back to the
+    /// receiver's packet filter when the sender is its only peer.
     fn drop_messages(&mut self, kind: MessageKind, from: Port, to: Port, way: Way) -> Verdict {
         let dropped =
             self.each_way(from, to, way, |nodes, from, to| nodes.drop_kind(kind, from, to));
@@ -386,7 +390,8 @@ impl Cluster {
         self.nodes.ports().into_iter().try_for_each(|port| self.filter(port, -1))
     }
 
-    /// Has a node drop what it receives of one type of message; -1 for none.
+    /// Makes a node drop incoming bus messages of type `number`
+    /// (`DEBUG DROP-CLUSTER-PACKET-FILTER`); -1 clears the filter.
     pub fn filter(&mut self, node: Port, number: i32) -> Verdict {
         let number = number.to_string();
         self.order(node, &["DEBUG", "DROP-CLUSTER-PACKET-FILTER", &number])
@@ -404,7 +409,7 @@ impl Cluster {
         }
     }
 
-    /// Lets time pass, in which clients may hear something.
+    /// Waits for the given duration while processing client I/O.
     pub fn let_pass(&mut self, span: Span) {
         self.clients.live_for(Duration::from_micros(span.micros()), &self.names);
     }
@@ -420,12 +425,12 @@ fn refused(why: &str) -> Verdict {
     Err(Trouble::new(why))
 }
 
-/// Where the script has a node.
+/// Returns a node's address in the script's terms: `127.0.0.1:port`.
 fn endpoint(port: Port) -> SocketAddrV4 {
     SocketAddrV4::new(Ipv4Addr::LOCALHOST, port.number())
 }
 
-/// A client's name, as it stands before the `>` of its prompt.
+/// Returns a client's name as it appears before the `>` of its prompt.
 fn prompt_name(name: &ClientName) -> String {
     match name {
         ClientName::Cli => String::new(),

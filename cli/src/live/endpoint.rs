@@ -1,4 +1,4 @@
-//! Where a node is, as real servers write it.
+//! Parses node addresses in the formats that real servers print.
 //!
 //! | text | where |
 //! |---|---|
@@ -12,19 +12,19 @@
 use std::io;
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 
-/// Where a node is, as it was written.
+/// A node address as printed by a server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Endpoint {
-    /// An address or a name, without brackets; empty means the host that was asked.
+    /// An IP address without brackets, or a host name. Empty means the host that was queried.
     pub host: String,
     pub port: u16,
     pub bus_port: Option<u16>,
-    /// Empty if none is known.
+    /// The announced hostname; empty if there is none.
     pub hostname: String,
 }
 
 impl Endpoint {
-    /// Reads any of the forms; `None` if it is none.
+    /// Parses an address from `CLUSTER NODES`, nodes.conf or a redirect; `None` if it is malformed.
     pub fn parse(text: &str) -> Option<Endpoint> {
         let (place, more) = match text.split_once('@') {
             Some((place, more)) => (place, Some(more)),
@@ -44,7 +44,8 @@ impl Endpoint {
         })
     }
 
-    /// Where that is for somebody who read it at a node of this address.
+    /// Resolves the endpoint to a socket address. An empty host resolves to `asked`, the IP of the
+    /// queried node.
     pub fn resolve(&self, asked: IpAddr) -> io::Result<SocketAddr> {
         match self.host.is_empty() {
             true => Ok(SocketAddr::new(asked, self.port)),
@@ -53,7 +54,7 @@ impl Endpoint {
     }
 }
 
-/// The address of a host; if it has several, IPv4 before IPv6, as most servers listen there.
+/// Resolves a host name, preferring IPv4, on which most servers listen.
 pub fn look_up(host: &str, port: u16) -> io::Result<SocketAddr> {
     let mut found: Vec<SocketAddr> = (host, port).to_socket_addrs()?.collect();
     found.sort_by_key(SocketAddr::is_ipv6);

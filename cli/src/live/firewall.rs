@@ -1,12 +1,12 @@
-//! Cutting paths between nodes: packets from one address to another are dropped.
+//! Network partitions between real nodes, implemented with nftables.
 //!
-//! Each cluster of processes has a table of its own in nftables, made with its first cut and
-//! deleted with the cluster; a container has one in its own network, where it ends with the
-//! container. A cut is an element of a set of pairs `from . to`, a crashed machine one of a set of
-//! addresses. A detour is an element of a map, from where a connection would go to where it goes
-//! instead (see `paths`), a broken connection one of a set, for a minute: by then it is gone.
-//! What is dropped is dropped where it comes in, so that the sender's kernel sees silence, as on a
-//! broken cable; only what a crashed container would still say is dropped where it goes out.
+//! Each cluster of processes has its own table, created on the first partition and deleted with the
+//! cluster; a container has one in its own network namespace, which ends with it. A partition is an
+//! element of a set of `from . to` pairs, and a crashed machine an element of a set of addresses. A
+//! redirect to the proxy is an element of a DNAT map. A connection to be reset is a set element
+//! that expires after a minute, when the connection is gone. Packets are dropped on input, so the
+//! sender's kernel sees silence, as with a broken cable; only the packets of a crashed container
+//! are dropped on output.
 
 use std::io::Write;
 use std::net::{Ipv4Addr, SocketAddrV4};
@@ -16,13 +16,13 @@ use std::process::{Command, Stdio};
 use super::Trouble;
 use super::paths::OWN_PORTS;
 
-/// The name of our tables, or how it begins.
+/// The name, or name prefix, of hashslot's nftables tables.
 pub const TABLE: &str = "hashslot";
 
-/// The rules of one cluster, or of one container.
+/// The nftables table of one cluster of processes, or of one container.
 pub struct Firewall {
     table: String,
-    /// The network in which they hold, if it is not that of this machine.
+    /// The network namespace of the rules; `None` for the host's.
     namespace: Option<PathBuf>,
     state: State,
 }
@@ -34,38 +34,39 @@ enum State {
 }
 
 impl Firewall {
-    /// The rules of the cluster on this network; nothing is touched before the first cut.
+    /// Returns the firewall for a cluster on this loopback network. The table is created on first
+    /// use.
     pub fn new(network: u8) -> Firewall {
         let table = format!("{TABLE}_{network}");
         Firewall { table, namespace: None, state: State::Untouched }
     }
 
-    /// The rules inside of a network namespace.
+    /// Returns a firewall inside the given network namespace.
     pub fn inside(namespace: PathBuf) -> Firewall {
         let namespace = Some(namespace);
         Firewall { table: TABLE.to_owned(), namespace, state: State::Untouched }
     }
 
-    /// The network in which the rules hold, if it is not that of this machine.
+    /// The network namespace of the rules; `None` for the host's.
     pub fn namespace(&self) -> Option<&Path> {
         self.namespace.as_deref()
     }
 
-    /// The name of the table, once there is one.
+    /// The name of the table, or `None` if it has not been created.
     pub fn table(&self) -> Option<&str> {
         (self.state == State::Made).then_some(&self.table)
     }
 
-    /// The rules stay when this is dropped, but for detours: nobody is there any more.
+    /// Keeps the rules in place after drop, except for redirects, whose proxy will be gone.
     pub fn leave(&mut self) {
         if self.state == State::Made {
-            // A table that is gone already has none.
+            // The table may already be gone.
             let _ = self.run(&format!("flush map ip {} detours\n", self.table));
         }
         self.state = State::Untouched;
     }
 
-    /// Makes the rules, which do nothing yet.
+    /// Creates the table with empty sets, unless it already exists.
     pub fn open(&mut self) -> Result<(), Trouble> {
         match self.state {
             State::Untouched => self.make(),
@@ -73,7 +74,7 @@ impl Firewall {
         }
     }
 
-    /// New connections from this address to this place go elsewhere.
+    /// Redirects new connections from `from` to `to` so that they reach `instead` (DNAT).
     pub fn detour(
         &mut self,
         from: Ipv4Addr,
@@ -86,7 +87,7 @@ impl Firewall {
         self.change("add", "detours", &element)
     }
 
-    /// The next packet of a connection from one place to another breaks it.
+    /// Resets the connection from `from` to `to` on its next packet.
     pub fn break_off(&mut self, from: SocketAddrV4, to: SocketAddrV4) -> Result<(), Trouble> {
         let [from_ip, to_ip] = [from.ip(), to.ip()];
         let element = format!("{from_ip} . {} . {to_ip} . {}", from.port(), to.port());
@@ -101,7 +102,7 @@ impl Firewall {
         self.change("delete", "cuts", &format!("{from} . {to}"))
     }
 
-    /// Nothing reaches the machine of this address any more, and nothing comes from it.
+    /// Drops all packets to and from `host`.
     pub fn silence(&mut self, host: Ipv4Addr) -> Result<(), Trouble> {
         self.change("add", "silent", &host.to_string())
     }
@@ -158,13 +159,13 @@ impl Firewall {
 impl Drop for Firewall {
     fn drop(&mut self) {
         if self.state == State::Made {
-            // A table that is gone already needs no deleting.
+            // The table may already be gone.
             let _ = self.run(&format!("delete table ip {}\n", self.table));
         }
     }
 }
 
-/// The tables of clusters of processes, and the network of each.
+/// Lists the tables of process clusters, each with its loopback network number.
 pub fn tables() -> Vec<(String, u8)> {
     let listed = nft(None).args(["list", "tables", "ip"]).stderr(Stdio::null()).output();
     let listed = listed.map(|output| output.stdout).unwrap_or_default();
@@ -181,7 +182,7 @@ pub fn remove(table: &str) -> Result<(), Trouble> {
     run(None, &format!("delete table ip {table}\n"))
 }
 
-/// Hands a script to nft, which does all of it or nothing.
+/// Runs a script with `nft -f`, which applies it atomically.
 fn run(namespace: Option<&Path>, script: &str) -> Result<(), Trouble> {
     let trouble = |why: &str| {
         Trouble::new(format!(
@@ -209,7 +210,8 @@ fn run(namespace: Option<&Path>, script: &str) -> Result<(), Trouble> {
     }
 }
 
-/// The program, in a network namespace if there is one; it is where only root looks for it.
+/// Builds the `nft` command, inside `namespace` if given. Adds the sbin directories, which only
+/// root has in its PATH.
 fn nft(namespace: Option<&Path>) -> Command {
     let path = std::env::var("PATH").unwrap_or_default();
     let mut command = match namespace {

@@ -1,4 +1,4 @@
-//! The folder in which a cluster of processes keeps its files.
+//! The temporary directory of a cluster of processes.
 
 use std::env;
 use std::fs::{self, DirBuilder};
@@ -10,12 +10,12 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use super::nodes::Afterwards;
 use super::{Trouble, owner};
 
-/// How the names of all such folders begin.
+/// The name prefix of these directories.
 const NAME: &str = "hashslot-live-";
-/// The file in a folder that says whose it is.
+/// The file that identifies the process that owns the directory.
 const OWNER: &str = "owner";
 
-/// A new folder that goes when this is dropped.
+/// A temporary directory that is removed on drop.
 pub struct Folder {
     path: PathBuf,
     afterwards: Afterwards,
@@ -41,7 +41,7 @@ impl Folder {
         })
     }
 
-    /// All such folders, and who owns each.
+    /// Lists all of hashslot's run directories, each with the state of its owner.
     pub fn all() -> Vec<(PathBuf, owner::Owner)> {
         let entries = fs::read_dir(env::temp_dir()).into_iter().flatten().flatten();
         let ours = entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(NAME));
@@ -59,7 +59,7 @@ impl Folder {
         &self.path
     }
 
-    /// It does not go.
+    /// Keeps the directory after drop.
     pub fn leave(&mut self) {
         self.afterwards = Afterwards::Leave;
     }
@@ -68,7 +68,7 @@ impl Folder {
 impl Drop for Folder {
     fn drop(&mut self) {
         if self.afterwards == Afterwards::Remove {
-            // A folder that is gone already needs no removing.
+            // The directory may already be gone.
             let _ = fs::remove_dir_all(&self.path);
         }
     }

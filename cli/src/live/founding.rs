@@ -1,9 +1,9 @@
-//! Forming the cluster of a stage, with the commands that the simulator's stage is formed by.
+//! Forms a real cluster with the same commands as the simulator's setup.
 //!
-//! Slots to the masters, an epoch to each node, MEET to the first, REPLICATE (see `world/setup` in
-//! `core`). A stage begins when all replicas are connected and everybody has heard of their
-//! offsets; a real replica would get there within fifteen seconds or so, most of which are pauses
-//! of replication. So those are shortened meanwhile, and then set back to what they were.
+//! It assigns slots to the masters and an epoch to each node, sends MEET to the first node, and
+//! then REPLICATE. A stage is ready when all replicas are connected and all nodes know their
+//! offsets. That takes about fifteen seconds, mostly replication delays, so those settings are
+//! lowered during formation and then restored.
 
 use std::thread;
 use std::time::{Duration, Instant};
@@ -20,12 +20,13 @@ use super::{Cluster, Trouble, stop};
 /// How long a cluster may take to form.
 const FORMATION_MAX: Duration = Duration::from_secs(90);
 const POLL: Duration = Duration::from_millis(50);
-/// How long empty nodes are up before they are shown, as in the simulator.
+/// How long empty nodes run before the lesson starts, as in the simulator.
 const UP_SINCE: Duration = Duration::from_secs(4);
-/// The pauses of replication: before a full copy, and between two pings in the stream.
+/// The settings that delay replication: the wait before a full sync, and the ping period.
 const PAUSES: [&str; 2] = ["repl-diskless-sync-delay", PING_PERIOD];
 
-/// Makes a stage of nodes that know nobody.
+/// Forms the cluster or Sentinel deployment of `setup` from fresh nodes, and waits until it is
+/// ready.
 pub fn found(cluster: &mut Cluster, setup: &Setup) -> Result<(), Trouble> {
     if setup.empty > 0 {
         thread::sleep(UP_SINCE);
@@ -107,8 +108,8 @@ fn order(cluster: &mut Cluster, port: Port, words: &[&str]) -> Result<(), Troubl
     }
 }
 
-/// Whether a node has a link to every other one, and one from each, and knows who serves which
-/// slot.
+/// Whether a node has inbound and outbound links to every other node, sees all slots assigned, and
+/// is in state `ok`.
 fn has_joined(cluster: &mut Cluster, port: Port, ports: &[Port]) -> bool {
     let Some(view) = cluster.topology(port) else { return false };
     view.rows.len() == ports.len()
@@ -130,7 +131,7 @@ fn state_is_ok(cluster: &mut Cluster, port: Port) -> bool {
     info.is_some_and(|info| info.starts_with("cluster_state:ok"))
 }
 
-/// Whether all replicas are connected, and every node knows whose they are and how far they got.
+/// Whether all replicas are connected, and every node knows all replicas and their offsets.
 fn is_in_step(cluster: &mut Cluster, setup: &Setup, ports: &[Port]) -> bool {
     let masters = usize::from(setup.masters);
     ports.iter().enumerate().all(|(index, &port)| {

@@ -1,10 +1,9 @@
-//! Addresses that are free: one for each node.
+//! Allocates a loopback subnet to each cluster, with one address per node.
 //!
-//! The problem: a node is named by its port, and several clusters want the port 7000 at once. The
-//! idea: the whole of 127.0.0.0/8 is this machine. A cluster takes a network 127.0.X.0/24 and gives
-//! each node an address in it, so that ports can be those of the lesson, and a path between two
-//! nodes can be told from any other by its addresses. A listening socket on 127.0.X.255 says that
-//! the network is taken; it closes with our process, however that ends.
+//! A node is named by its port, and several clusters may need port 7000 at once. All of 127.0.0.0/8
+//! is local, so a cluster takes a subnet 127.0.X.0/24 and gives each node an address in it. Ports
+//! can then match the lesson's, and each link between two nodes is identified by its addresses. A
+//! socket listening on 127.0.X.255 locks the subnet, and is released however the process ends.
 
 use std::net::{Ipv4Addr, TcpListener};
 use std::process;
@@ -12,30 +11,31 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use super::Trouble;
 
-/// The address and port whose listener marks a network as taken.
+/// The host number of the listener that locks a subnet.
 const MARK_HOST: u8 = 255;
 const MARK_PORT: u16 = 6_999;
-/// The networks there are: 127.0.1.0 to 127.0.250.0.
+/// The number of candidate subnets: 127.0.1.0 to 127.0.250.0.
 const NETWORKS: u32 = 250;
-/// How far the bus port lies above the client port.
+/// The offset of the bus port from the client port.
 const BUS_PORT_DISTANCE: u16 = 10_000;
 
-/// Whether a cluster has this network.
+/// Whether a running cluster holds the subnet `127.0.network.0/24`.
 pub fn is_taken(network: u8) -> bool {
     TcpListener::bind((Ipv4Addr::new(127, 0, network, MARK_HOST), MARK_PORT)).is_err()
 }
 
-/// A network of loopback addresses that belongs to one cluster.
+/// A loopback subnet reserved for one cluster.
 pub struct Ground {
     network: u8,
     _mark: TcpListener,
 }
 
 impl Ground {
-    /// As many nodes as have addresses.
+    /// Maximum number of nodes in a subnet.
     pub const NODES_MAX: u16 = 250;
 
-    /// Takes a network in which these ports are free for the first so many nodes.
+    /// Reserves a subnet in which the client and bus ports of `nodes` nodes, from `first_port` on,
+    /// are free.
     pub fn take(first_port: u16, nodes: u16) -> Result<Ground, Trouble> {
         static TAKEN: AtomicU32 = AtomicU32::new(0);
         let start = process::id().wrapping_mul(7) + TAKEN.fetch_add(1, Ordering::Relaxed);
@@ -62,7 +62,7 @@ impl Ground {
         )))
     }
 
-    /// The address of the node that came as the so-manyth, from 0.
+    /// Returns the address of the node with this zero-based index.
     pub fn ip(&self, index: u16) -> Ipv4Addr {
         assert!(index < Ground::NODES_MAX, "a cluster of processes has at most 250 nodes");
         Ipv4Addr::new(127, 0, self.network, index as u8 + 1)

@@ -1,8 +1,8 @@
-//! What a lesson may make a real server do.
+//! Restricts what a lesson may make a real server do.
 //!
-//! A lesson can come from a stranger. So it must not make a node connect to anything but the nodes
-//! of its run, listen elsewhere, or touch files. Every rule here is an allow-list: commands and
-//! settings that the simulator does not know are refused.
+//! A lesson may be untrusted. It must not make a node connect to anything but the nodes of its run,
+//! listen elsewhere, or touch files. Every rule here is an allow-list: commands and settings that
+//! the simulator does not know are refused.
 
 use std::io::ErrorKind;
 use std::net::{Ipv4Addr, TcpListener};
@@ -13,7 +13,7 @@ use hashslot_core::node::{Config, spec_of};
 use hashslot_core::words::quote_arg;
 use hashslot_core::world::step::{ClientName, Port, Step};
 
-/// The nodes of a run.
+/// The nodes of a run, to which a lesson is confined.
 pub struct Scope<'a> {
     pub is_node: &'a dyn Fn(Port) -> bool,
     /// The IP address of a node among its peers, if hashslot started it.
@@ -145,8 +145,8 @@ fn setting(name: &str, value: &[u8], node: Option<Port>, scope: &Scope) -> Resul
     is_allowed.then_some(()).ok_or_else(|| format!("`{}` is not set on a real server", shown()))
 }
 
-/// Whether a connection to this port of a node's IP address reaches that node or nobody. A program
-/// that listens on all addresses of the machine would be reached.
+/// Whether a connection to this port on the node's IP address reaches either that node or nothing.
+/// It could otherwise reach a program that listens on all addresses.
 fn is_own_or_closed((port, node): (u16, Port), scope: &Scope) -> bool {
     let is_own = [0, BUS_OFFSET].map(|it| u32::from(node.number()) + it).contains(&port.into());
     let is_closed = |ip| match TcpListener::bind((ip, port)) {
@@ -157,8 +157,8 @@ fn is_own_or_closed((port, node): (u16, Port), scope: &Scope) -> bool {
     is_own || (scope.ip_of)(node).is_some_and(is_closed)
 }
 
-/// A script may only call data commands, each named by a string literal. Comments and strings are
-/// scanned like code, which errs on the safe side.
+/// Checks that a Lua script calls only data commands, each named by a string literal. Comments and
+/// strings are scanned like code, which errs on the safe side.
 fn script(source: &[u8], scope: &Scope) -> Result<(), String> {
     let source = String::from_utf8_lossy(source);
     let is_letter = |letter: char| letter.is_ascii_alphanumeric() || letter == '_';
@@ -270,8 +270,8 @@ mod tests {
             let pace = Pace::as_written(lesson.front.cluster.node_timeout);
             for (number, line) in lines_of(&lesson.into(), pace) {
                 let Line::Step(step) = line else { continue };
-                // The machine decides whether a port is closed, and the server whether a command
-                // is misspelled.
+                // Skip the steps whose result depends on the machine (a closed port) or on the
+                // server (a misspelled command).
                 let text = step.to_string();
                 if !text.ends_with("cluster-announce-port 6379") && !text.contains("> PUSH ") {
                     assert_eq!(verdict(&step), Ok(()), "{}:{number}", shelved.file);

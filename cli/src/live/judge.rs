@@ -1,8 +1,8 @@
-//! Whether a condition holds on a real cluster: from ROLE, CLUSTER NODES and CLUSTER INFO of the
-//! node that it names. A node that does not run holds no view.
+//! Evaluates conditions on a real cluster, from the ROLE, CLUSTER NODES and CLUSTER INFO replies of
+//! the nodes they name. A node that is not running has no view.
 //!
-//! Nobody can look at a real node all the time, and a PFAIL may be FAIL a few milliseconds later.
-//! So whoever waits for PFAIL is content with a FAIL that was not there before.
+//! Polling can miss a PFAIL that becomes FAIL within milliseconds, so a wait for PFAIL also accepts
+//! a FAIL that was not there at the start.
 
 use std::time::{Duration, Instant};
 
@@ -14,16 +14,16 @@ use hashslot_core::world::step::Port;
 
 use super::{Cluster, Row, Standing, Topology, Trouble, Verdict, sighting, stop};
 
-/// How often a condition is asked for.
+/// The interval at which a condition is polled.
 const POLL: Duration = Duration::from_millis(5);
 
-/// Whoever can be asked what the nodes of a cluster see.
+/// A cluster whose nodes can be queried to evaluate conditions.
 pub trait Witness {
-    /// The nodes that run.
+    /// Returns the ports of the running nodes.
     fn running(&self) -> Vec<Port>;
-    /// The id by which a node goes in what is answered here.
+    /// Returns the ID that identifies `node` in the replies of this cluster.
     fn id_of(&self, node: Port) -> Option<NodeId>;
-    /// A node's reply; nothing if it does not run.
+    /// Sends a command to a node and returns its reply; `None` if the node is not running.
     fn reply(&mut self, node: Port, words: &[&str]) -> Option<Reply>;
     fn is_sentinel(&self, _node: Port) -> bool {
         false
@@ -31,7 +31,7 @@ pub trait Witness {
 }
 
 impl Cluster {
-    /// Whether the condition holds now. One that names a node which is not there does not.
+    /// Whether the condition holds now. False if it names a node that does not exist.
     pub fn holds(&mut self, condition: &Condition) -> bool {
         holds(self, condition)
     }
@@ -61,7 +61,8 @@ impl Witness for Cluster {
     }
 }
 
-/// Waits for a condition, for so long at most; `live` lets time pass up to a moment.
+/// Polls until the condition holds; fails after `within` or on interrupt. `live` is called between
+/// polls to wait until the given instant.
 pub fn wait_for<W: Witness>(
     by: &mut W,
     condition: &Condition,
@@ -79,7 +80,7 @@ pub fn wait_for<W: Witness>(
     Ok(())
 }
 
-/// What comes after a condition that may be over before anybody has looked.
+/// Returns the condition that follows a transient one which polling may miss: FAIL after PFAIL.
 fn successor(condition: &Condition) -> Option<Condition> {
     match *condition {
         Condition::Sees { by, of, what: Opinion::Pfail } => {
@@ -89,7 +90,7 @@ fn successor(condition: &Condition) -> Option<Condition> {
     }
 }
 
-/// Whether the condition holds now. One that names a node which is not there does not.
+/// Whether the condition holds now. False if it names a node that does not exist.
 pub fn holds(by: &mut impl Witness, condition: &Condition) -> bool {
     judge(by, condition).unwrap_or(false)
 }
@@ -205,7 +206,7 @@ mod tests {
 
     const ID: &str = "0123456789012345678901234567890123456789";
 
-    /// A node whose table has these flags of another one, one after the other; the last ones stay.
+    /// A mock node that reports a sequence of flags for a peer; the last entry persists.
     struct Fickle(Vec<&'static str>);
 
     impl Witness for Fickle {
@@ -238,7 +239,7 @@ mod tests {
         let long = Span::from_secs(60);
         assert!(waits_for("pfail", long, &["master", "master,fail?"]));
         assert!(waits_for("pfail", long, &["master", "master,fail"]));
-        // One that was FAIL from the beginning has not become PFAIL.
+        // A node that was FAIL from the start has not passed through PFAIL.
         assert!(!waits_for("pfail", Span::ZERO, &["master,fail"]));
         assert!(!waits_for("fail", Span::ZERO, &["master,fail?"]));
     }

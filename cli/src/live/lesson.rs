@@ -1,7 +1,7 @@
-//! A lesson on a real cluster.
+//! Runs a lesson on a real cluster.
 //!
-//! The runner is that of the simulator. What a real cluster cannot do is to go back: counter-runs
-//! are left out, as are blocks `on=simulator`.
+//! It uses the simulator's runner. A real cluster cannot rewind, so counter-runs are skipped, as
+//! are blocks marked `on=simulator`.
 
 use std::sync::Arc;
 
@@ -10,8 +10,8 @@ use hashslot_core::world::step::Line;
 
 use super::Cluster;
 
-/// Plays a lesson from its first block to its last on the stage that it asks for; all that differs.
-/// `tell` hears of each line of the file, what it does and what it printed.
+/// Runs a whole lesson on `cluster` and returns the deviations from its expected output. `tell` is
+/// called after each line with its line number, action and output.
 pub fn play(
     lesson: Arc<Lesson>,
     cluster: &mut Cluster,

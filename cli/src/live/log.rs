@@ -1,15 +1,15 @@
-//! A node's log: when it said what.
+//! Parses the lines of a Redis log.
 //!
 //! `31926:M 20 Nov 2026 19:13:14.646 # Failover election won: I'm the new master.`
 
 use serde::Serialize;
 
-/// A line of a log.
+/// A parsed line of a Redis log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct LogLine {
     pub stamp: Stamp,
     pub role: char,
-    /// `.` debug, `-` verbose, `*` notice, `#` warning.
+    /// The log level: `.` debug, `-` verbose, `*` notice, `#` warning.
     pub level: char,
     pub text: String,
 }
@@ -30,12 +30,13 @@ impl Stamp {
         Some(Stamp((minutes * 60 + number(seconds)?) * 1_000 + number(millis)?))
     }
 
-    /// The time of a day that is this many milliseconds old.
+    /// Creates a time of day from milliseconds since midnight, wrapping at 24 hours.
     pub fn of_day(millis: u32) -> Stamp {
         Stamp(millis % DAY_MS)
     }
 
-    /// How long after `other` this is, if it is within half a day.
+    /// Returns the signed milliseconds from `other` to `self`, assuming that they are within half a
+    /// day.
     pub fn millis_since(self, other: Stamp) -> i64 {
         let forward = (DAY_MS + self.0 - other.0) % DAY_MS;
         match forward <= DAY_MS / 2 {
@@ -46,7 +47,8 @@ impl Stamp {
 }
 
 impl LogLine {
-    /// Reads a line; `None` if it is no line of its own, such as a part of the logo.
+    /// Parses a log line. Returns `None` for a line without the usual prefix, such as part of the
+    /// logo.
     pub fn parse(line: &str) -> Option<LogLine> {
         let (who, rest) = line.split_once(' ')?;
         let (_, role) = who.split_once(':')?;

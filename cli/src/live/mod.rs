@@ -1,26 +1,27 @@
-//! A real cluster, driven and observed as the simulated one is.
+//! The adapter to real clusters: drives and observes real nodes the way the simulated ones are
+//! driven.
 //!
-//! The problem: a simulator is believed only if the same script can be played on the real thing.
-//! The idea: everything that a script may ask of a world (`core`'s [`Step`]s and conditions) is
-//! asked of real nodes, and what they answer is put into the script's own terms: addresses as
-//! `127.0.0.1:7000`, ids as the simulator would have drawn them. The clients are the very state
-//! machines of the simulator, on real sockets.
+//! A simulator is credible only if the same script also runs on real Redis. So every [`Step`] and
+//! condition of a script is applied to real nodes, and their replies are translated into the
+//! script's terms: addresses such as `127.0.0.1:7000`, and the node IDs that the simulator would
+//! have generated. The clients are the simulator's own state machines, on real sockets.
 //!
-//! - [`Cluster`] is a stage: it takes a line and says what was printed. `founding` forms it with
-//!   the commands of `redis-cli --cluster create`; `judge` answers conditions; `clients` carries
-//!   bytes; `names` translates; `lesson` plays a lesson on it.
-//! - [`Nodes`] is what a stage needs of its nodes, [`Target`] on what they may run, `roll` who
-//!   there is and what may be done to whom, `settings` what redis.conf says on every target.
-//! - [`Processes`] are the nodes as child processes, one loopback address each: `ground` finds
-//!   addresses that are free, `process` starts one, `program` finds the binary, `firewall` cuts
-//!   paths, and `reaper` clears up should we be killed.
-//! - [`docker`] has the nodes as containers. `paths` makes paths slow, lossy, or deaf to a kind of
-//!   message, on both.
-//! - [`clean()`] removes what earlier runs have left behind, which `owner` tells from what is in
-//!   use.
-//! - `guard` limits what a lesson may make a real server do. `address` reads what a user names.
-//! - `call` is a connection, `topology` reads CLUSTER NODES, `endpoint` reads where a node
-//!   is, `log` reads a log.
+//! - [`Cluster`] executes a script line and returns its output. It is formed with the commands of
+//!   `redis-cli --cluster create`, evaluates conditions by polling, and translates addresses and
+//!   IDs with [`Names`]. [`play`] runs a lesson on it.
+//! - [`Nodes`] is the interface to the real nodes of a cluster, [`Target`] the backend they run on,
+//!   and [`Roll`] tracks the state of each node's process.
+//! - [`Processes`] runs the nodes as child processes, each on its own loopback address. Partitions
+//!   use nftables, and a [`Program`] is the server binary. A watchdog shell cleans up if hashslot
+//!   is killed.
+//! - [`docker`] runs the nodes as containers. On both backends, a proxy adds latency and loss to
+//!   links, or drops bus messages by type.
+//! - [`clean()`] removes the leftovers of earlier runs; owner labels distinguish them from
+//!   resources in use.
+//! - An allow-list limits what a lesson may make a real server do. [`Address`] parses a server
+//!   address given by the user.
+//! - [`Connection`] is a RESP connection. [`Topology`] parses CLUSTER NODES, [`Endpoint`] a node
+//!   address, and [`LogLine`] a log line.
 //!
 //! [`Step`]: hashslot_core::world::step::Step
 

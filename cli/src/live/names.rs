@@ -1,8 +1,8 @@
-//! The names of a script and the names of a real cluster.
+//! Translates addresses and node IDs between a script and a real cluster.
 //!
-//! A script says `127.0.0.1:7000` and the ids that the simulator draws; real nodes have addresses
-//! and ids of their own. What is asked is translated on its way in, what is answered on its way
-//! out, so that both can be compared as they stand.
+//! A script uses `127.0.0.1:7000` and the IDs that the simulator generates; real nodes have their
+//! own addresses and IDs. Commands are translated to the real ones and replies back, so that both
+//! sides can be compared directly.
 
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddrV4};
@@ -12,16 +12,16 @@ use hashslot_core::data::Reply;
 use hashslot_core::words::NodeId;
 use hashslot_core::world::step::Port;
 
-/// How the nodes are called on both sides.
+/// The mapping between a script's addresses and node IDs and those of the real nodes.
 #[derive(Clone, Debug, Default)]
 pub struct Names {
     addresses: BTreeMap<Port, Ipv4Addr>,
-    /// Where they are reached from here.
+    /// The address at which this machine reaches each node.
     doors: BTreeMap<Port, SocketAddrV4>,
-    /// Real ids and what the script calls them.
+    /// Maps real node IDs to script IDs.
     to_script: BTreeMap<NodeId, NodeId>,
     to_real: BTreeMap<NodeId, NodeId>,
-    /// Whether an address without a node is unreachable.
+    /// Whether clients are barred from addresses that belong to no node.
     pub(super) is_confined: bool,
 }
 
@@ -30,7 +30,8 @@ const SCRIPT_IP: &str = "127.0.0.1";
 const ID_LENGTH: usize = 40;
 
 impl Names {
-    /// A node has this address among its like, and this one for us.
+    /// Registers a node: `ip` is its address among its peers, `door` the address at which this
+    /// machine reaches it.
     pub fn add_node(&mut self, port: Port, ip: Ipv4Addr, door: SocketAddrV4) {
         self.addresses.insert(port, ip);
         self.doors.insert(port, door);
@@ -41,7 +42,8 @@ impl Names {
         self.to_real.insert(in_script, real);
     }
 
-    /// The real place of an address of the script; itself if no node is there.
+    /// Maps a script address to the real one. An address that belongs to no node is returned
+    /// unchanged.
     pub fn real_place(&self, of: SocketAddrV4) -> SocketAddrV4 {
         self.door_at(of).unwrap_or(of)
     }
@@ -51,7 +53,7 @@ impl Names {
         door.filter(|_| *of.ip() == Ipv4Addr::LOCALHOST).copied()
     }
 
-    /// A call with real addresses and ids.
+    /// Rewrites the addresses and node IDs in a command to the real ones.
     pub fn call_to_real(&self, args: &[Bytes]) -> Vec<Bytes> {
         let port_after = |index: usize| {
             let text = std::str::from_utf8(args.get(index + 1)?).ok()?;
@@ -64,7 +66,7 @@ impl Names {
         args.iter().enumerate().map(argument).collect()
     }
 
-    /// A reply with the addresses and ids of the script.
+    /// Rewrites the addresses and node IDs in a reply to those of the script.
     pub fn reply_to_script(&self, reply: Reply) -> Reply {
         let all = |replies: Vec<Reply>| -> Vec<Reply> {
             replies.into_iter().map(|reply| self.reply_to_script(reply)).collect()
@@ -98,7 +100,7 @@ impl Names {
         }
     }
 
-    /// A text with the addresses and ids of the script.
+    /// Rewrites the addresses and node IDs in a text to those of the script.
     pub fn text_to_script<'a>(&self, text: &'a [u8]) -> std::borrow::Cow<'a, str> {
         let mapped = self.bytes_to_script(text);
         match mapped == text {
@@ -116,7 +118,7 @@ impl Names {
     }
 }
 
-/// The text with every id replaced that the table has.
+/// Replaces every node ID in `text` that has an entry in `table`.
 fn with_ids(text: &[u8], table: &BTreeMap<NodeId, NodeId>) -> Bytes {
     let mut out = Vec::new();
     let mut kept = 0;
@@ -139,7 +141,7 @@ fn with_ids(text: &[u8], table: &BTreeMap<NodeId, NodeId>) -> Bytes {
     out.into()
 }
 
-/// The text with every address of the network of `like` replaced.
+/// Replaces every address in the /24 subnet of `like` with [`SCRIPT_IP`].
 fn with_script_ip(text: &[u8], like: Ipv4Addr) -> Bytes {
     let [a, b, c, _] = like.octets();
     let lead = format!("{a}.{b}.{c}.");

@@ -1,7 +1,8 @@
-//! What a stage needs of its nodes, whatever they run on.
+//! The interface to real nodes, independent of the backend they run on.
 //!
-//! A target does to real nodes what a person may do to simulated ones. What it cannot do it refuses
-//! with the reason and the remedy; it never passes anything over.
+//! A backend applies the same operations and faults to real nodes that a script applies to
+//! simulated ones. An unsupported operation fails with the reason and a remedy; it is never
+//! silently skipped.
 
 use std::net::SocketAddrV4;
 use std::path::PathBuf;
@@ -11,42 +12,42 @@ use hashslot_core::world::step::{Data, MessageKind, Port};
 
 use super::{LogLine, Roll, Standing, Trouble};
 
-/// The file in which a node keeps its table.
+/// The name of a node's cluster configuration file.
 pub const NODES_CONF: &str = "nodes.conf";
 
-/// Whether a node's keys survive its end.
+/// Whether a node's keys survive a restart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Persistence {
-    /// An append-only file has every write: what `$ restart` promises.
+    /// Every write goes to an append-only file, as `$ restart` assumes.
     Keep,
     /// Neither an append-only file nor snapshots.
     Nothing,
 }
 
-/// What becomes of the nodes when we are done.
+/// What happens to the nodes when the cluster is dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Afterwards {
-    /// They end, and nothing is left of them.
+    /// Stop the nodes and remove their files.
     Remove,
-    /// They go on, for somebody who wants to look around; `hashslot clean` removes them.
+    /// Keep the nodes running for inspection, until `hashslot clean` removes them.
     Leave,
 }
 
-/// How nodes are started.
+/// Options for starting real nodes.
 #[derive(Clone, Debug)]
 pub struct Options {
     pub persistence: Persistence,
-    /// Further settings, as in redis.conf.
+    /// Extra redis.conf settings, as name and value.
     pub settings: Vec<(String, String)>,
     pub afterwards: Afterwards,
     /// The ports of the nodes that start as Sentinels.
     pub sentinels: std::ops::Range<u16>,
-    /// Whether steps are refused that could make a node or a client reach outside of the run.
+    /// Whether to refuse steps that could make a node or a client reach outside the run.
     pub is_confined: bool,
 }
 
 impl Default for Options {
-    /// Nodes that keep their keys and leave nothing behind.
+    /// Nodes that persist their keys and are removed on drop.
     fn default() -> Options {
         Options {
             is_confined: false,
@@ -58,18 +59,18 @@ impl Default for Options {
     }
 }
 
-/// What a deed came to: done, or why not and what to do about it.
+/// The result of an operation on real nodes.
 pub type Verdict = Result<(), Trouble>;
 
-/// The nodes of one cluster on some target.
+/// The real nodes of one cluster, on any backend.
 pub trait Nodes: Send {
-    /// Who there is, and how each fares.
+    /// Returns the registry of nodes and their process states.
     fn roll(&self) -> &Roll;
 
-    /// Which redis-server runs, and on what: `redis-server 7.0.15 as processes`.
+    /// Describes the server version and backend, as in `redis-server 7.0.15 as processes`.
     fn describe(&self) -> String;
 
-    /// All of them, in the order in which they came.
+    /// Returns the ports of all nodes, in order of creation.
     fn ports(&self) -> Vec<Port> {
         self.roll().ports().collect()
     }
@@ -78,74 +79,74 @@ pub trait Nodes: Send {
         self.roll().standing(port)
     }
 
-    /// Where a node listens for clients, as the others know it.
+    /// Returns a node's client address as its peers see it.
     fn place(&self, port: Port) -> Option<SocketAddrV4> {
         self.roll().place(port)
     }
 
-    /// Where that is reached from here.
+    /// Returns the address at which this machine reaches a node's client port.
     fn door(&self, port: Port) -> Option<SocketAddrV4> {
         self.place(port)
     }
 
-    /// The folder in which a node keeps its files, if it is one of this machine.
+    /// Returns a node's data directory, if it is on this machine's file system.
     fn folder(&self, _port: Port) -> Option<PathBuf> {
         None
     }
 
-    /// The process of a node on this machine, if it has one here.
+    /// Returns the PID of a node's process, if it has one on this machine.
     fn pid(&self, port: Port) -> Option<u32>;
 
-    /// The text of a file that a node keeps; nothing if it is not there.
+    /// Reads a file from a node's data directory; empty if it does not exist.
     fn file(&self, port: Port, name: &str) -> String;
 
     /// The text of a node's log.
     fn log_text(&self, port: Port) -> String;
 
-    /// All that a node has logged.
+    /// Returns the parsed lines of a node's log.
     fn log(&self, port: Port) -> Vec<LogLine> {
         self.log_text(port).lines().filter_map(LogLine::parse).collect()
     }
 
-    /// Starts another empty node.
+    /// Starts an additional empty node.
     fn add(&mut self, port: Port) -> Verdict;
 
-    /// The process ends at once, unsaved: connections to it are refused.
+    /// Kills the node's process with SIGKILL. Connections to it are refused.
     fn kill(&mut self, port: Port) -> Verdict;
 
-    /// The machine ends: silence.
+    /// Crashes the node's machine: the process is killed and all its packets are dropped.
     fn crash(&mut self, port: Port) -> Verdict;
 
-    /// An ended node is started again, with what is left of its files.
+    /// Restarts a killed or crashed node. `data` selects which of its files survive.
     fn restart(&mut self, port: Port, data: Data) -> Verdict;
 
-    /// The process stands still; its connections stay open.
+    /// Suspends the node's process. Its connections stay open.
     fn pause(&mut self, port: Port) -> Verdict;
 
     fn resume(&mut self, port: Port) -> Verdict;
 
-    /// What one node sends to another does not arrive any more.
+    /// Drops all packets from `from` to `to`: a one-way partition.
     fn cut(&mut self, from: Port, to: Port) -> Verdict;
 
-    /// A cut or a slow path from one node to another ends.
+    /// Ends the partition, latency and loss on the link from `from` to `to`.
     fn heal(&mut self, from: Port, to: Port) -> Verdict;
 
-    /// All cuts and slow paths end.
+    /// Ends the partitions, latency and loss on all links.
     fn heal_all(&mut self) -> Verdict;
 
-    /// What one node sends to another takes this long, and up to `jitter` longer.
+    /// Delays traffic from `from` to `to` by `latency`, plus a random time of up to `jitter`.
     fn slow(&mut self, from: Port, to: Port, latency: Span, jitter: Span) -> Verdict;
 
-    /// So many of a hundred pieces that one node sends to another are lost, and sent again: to
-    /// whoever waits for them loss is delay.
+    /// Loses `percent` percent of the chunks sent from `from` to `to`. They are retransmitted, so
+    /// the receiver sees only delay.
     fn lose(&mut self, from: Port, to: Port, percent: u8) -> Verdict;
 
-    /// Single bus messages of one kind from one node to another are lost.
+    /// Drops the bus messages of one type from `from` to `to`.
     fn drop_kind(&mut self, kind: MessageKind, from: Port, to: Port) -> Verdict;
 
-    /// No kind of message is lost any more.
+    /// Stops dropping bus messages on all links.
     fn drop_none(&mut self) -> Verdict;
 
-    /// All connections between two nodes break, once.
+    /// Resets all current connections between two nodes.
     fn sever(&mut self, one: Port, other: Port) -> Verdict;
 }

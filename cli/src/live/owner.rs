@@ -1,8 +1,8 @@
-//! Whose is what: labels on all that is made here, and a file in each folder.
+//! Ownership marks: labels on Docker resources, and a file in each run directory.
 //!
-//! Everything carries the name of its run, and who runs it: a machine, a process of it, and when
-//! that process began, since numbers of processes come again. What belongs to nobody who is alive
-//! may be removed; what has no such label is never touched.
+//! Each resource carries its run's name and its owner: host name, PID and process start time, since
+//! PIDs are reused. A resource whose owner is dead may be removed; an unmarked one is never
+//! touched.
 
 use std::collections::HashMap;
 use std::fs;
@@ -11,11 +11,11 @@ use std::time::SystemTime;
 
 use rustix::process::{Pid, test_kill_process};
 
-/// The labels.
+/// The label that holds the run's name.
 pub const RUN: &str = "hashslot.run";
 pub const OWNER: &str = "hashslot.owner";
 
-/// The name of a run, which no other run has.
+/// Generates a unique run name.
 pub fn new_run() -> String {
     static COUNT: AtomicU32 = AtomicU32::new(0);
     let count = COUNT.fetch_add(1, Ordering::Relaxed);
@@ -23,22 +23,22 @@ pub fn new_run() -> String {
     format!("{:x}-{:x}-{count:x}", std::process::id(), since.as_millis() & 0xff_ffff)
 }
 
-/// The labels of what this process makes for a run.
+/// Returns the labels for a resource that this process creates for `run`.
 pub fn labels(run: &str) -> HashMap<String, String> {
     [(RUN, run.to_owned()), (OWNER, myself())].map(|(name, value)| (name.to_owned(), value)).into()
 }
 
-/// Whether the owner of something may still need it.
+/// The state of the process that owns a resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Owner {
     Alive,
     Gone,
-    /// On another machine, which cannot be asked.
+    /// The owner is on another machine, so its state is unknown.
     Elsewhere,
 }
 
 impl Owner {
-    /// Reads what [`myself`] wrote.
+    /// Parses a label written by [`myself`] and checks whether that process is still alive.
     pub fn read(label: &str) -> Owner {
         let mut parts = label.trim().split('/');
         let (machine, pid, began) = (parts.next(), parts.next(), parts.next());
@@ -57,7 +57,7 @@ impl Owner {
     }
 }
 
-/// This process, among all of all machines.
+/// Returns the owner label of this process: `host/pid/start-time`.
 pub fn myself() -> String {
     let pid = std::process::id();
     format!("{}/{pid}/{}", machine_name(), beginning(pid))
@@ -67,10 +67,11 @@ fn machine_name() -> String {
     rustix::system::uname().nodename().to_string_lossy().replace('/', "-")
 }
 
-/// When a process began, in ticks since its machine did; nothing where that is not told.
+/// Returns a process's start time in clock ticks since boot; empty if `/proc` does not have it.
 fn beginning(pid: u32) -> String {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).unwrap_or_default();
-    // The second field is the program's name in parentheses, which may have spaces; the 22nd is it.
+    // Field 2 is the program name in parentheses and may contain spaces; the start time is
+    // field 22.
     let rest = stat.rsplit(')').next().unwrap_or_default();
     rest.split_whitespace().nth(19).unwrap_or_default().to_owned()
 }

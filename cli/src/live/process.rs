@@ -18,19 +18,20 @@ use super::{Program, Trouble};
 /// How long a server may take to start.
 const PATIENCE: Duration = Duration::from_secs(20);
 const POLL: Duration = Duration::from_millis(5);
-/// How long a server may take to end that has hung up on its clients.
+/// How long a server may take to exit after it has closed its client connections.
 const LAST_MOMENT: Duration = Duration::from_millis(100);
-/// The file of the log in a node's folder.
+/// The name of the log file in a node's directory.
 pub const LOG: &str = "redis.log";
 const SETTINGS: &str = "redis.conf";
 
-/// A running server. It ends when this is dropped.
+/// A running redis-server child process, killed on drop.
 pub struct Process {
     child: Child,
 }
 
 impl Process {
-    /// Starts a server in a folder; it answers a little later.
+    /// Spawns a server in `folder` without waiting for it to be ready. `settings` is written to
+    /// redis.conf unless that exists.
     pub fn spawn(
         program: &Program,
         folder: &Path,
@@ -39,7 +40,7 @@ impl Process {
     ) -> Result<Process, Trouble> {
         let launch = || -> io::Result<Child> {
             fs::create_dir_all(folder)?;
-            // What CONFIG REWRITE has written is what the next start begins with.
+            // Keep an existing file, so that changes from CONFIG REWRITE survive a restart.
             let file = folder.join(SETTINGS);
             if !file.exists() {
                 fs::write(file, settings)?;
@@ -62,7 +63,8 @@ impl Process {
         Ok(Process { child })
     }
 
-    /// Waits until the server answers, and is this one and not another at its port.
+    /// Waits until this process, and not another on the same port, replies at `place`. Fails if it
+    /// exits or times out.
     pub fn wait_until_up(mut self, folder: &Path, place: SocketAddrV4) -> Result<Process, Trouble> {
         let begun = Instant::now();
         let ours = format!("process_id:{}\r", self.child.id());
@@ -83,12 +85,12 @@ impl Process {
         }
     }
 
-    /// Whether it has ended by itself.
+    /// Whether the process has exited.
     fn has_ended(&mut self) -> bool {
         self.child.try_wait().is_ok_and(|ended| ended.is_some())
     }
 
-    /// Whether it ends by itself within a moment, as after SHUTDOWN.
+    /// Whether the process exits on its own within 100 ms, as after SHUTDOWN.
     pub fn is_ending(&mut self) -> bool {
         let begun = Instant::now();
         while !self.has_ended() {
@@ -104,17 +106,17 @@ impl Process {
         self.child.id()
     }
 
-    /// SIGSTOP.
+    /// Suspends the process with SIGSTOP.
     pub fn pause(&self) -> Result<(), Trouble> {
         self.signal(Signal::STOP)
     }
 
-    /// SIGCONT.
+    /// Resumes the process with SIGCONT.
     pub fn resume(&self) -> Result<(), Trouble> {
         self.signal(Signal::CONT)
     }
 
-    /// It outlives us.
+    /// Detaches the process, so that it outlives this program.
     pub fn leave(self) {
         mem::forget(self);
     }
@@ -127,13 +129,14 @@ impl Process {
 
 impl Drop for Process {
     fn drop(&mut self) {
-        // A process that has ended already needs no ending.
+        // The process may have exited already.
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
 }
 
-/// Whether this very process answers there, and has loaded its data.
+/// Whether the server at `place` has the `process_id` line `ours` in its INFO, and has loaded its
+/// data.
 fn answers_with(place: SocketAddrV4, ours: &str) -> bool {
     let ask = || -> io::Result<(Reply, Reply)> {
         let mut connection = Connection::open(place, Duration::from_secs(1))?;

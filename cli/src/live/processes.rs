@@ -1,8 +1,8 @@
-//! Real nodes as child processes, and what can be done to them.
+//! Real nodes as child processes, with fault injection.
 //!
-//! All that is done is done by the kernel: SIGKILL and SIGSTOP to a process, files that go, packets
-//! that are dropped. Nothing is left behind: processes end, folder and firewall rules go when this
-//! is dropped, after a panic too, and the [`Reaper`] does it if we are killed.
+//! All faults go through the kernel: SIGKILL, SIGSTOP, deleted files, dropped packets. The
+//! processes, the directory and the firewall rules are removed on drop, including after a panic,
+//! and by the [`Reaper`] if hashslot is killed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -22,7 +22,7 @@ use super::process::{LOG, Process};
 use super::reaper::Reaper;
 use super::{Program, Roll, Standing, Trouble, settings};
 
-/// The nodes of one cluster.
+/// The nodes of one cluster, running as child processes.
 pub struct Processes {
     roll: Roll,
     running: BTreeMap<Port, Process>,
@@ -31,14 +31,14 @@ pub struct Processes {
     ground: Ground,
     program: Program,
     options: Options,
-    /// What is left behind or goes, in this order.
+    /// The order of this field and the next two is their drop order.
     firewall: Firewall,
     folder: Folder,
     reaper: Reaper,
 }
 
 impl Processes {
-    /// Empty nodes in cluster mode that know nobody, on ports from `first_port` on.
+    /// Starts `count` empty, unconnected nodes on consecutive ports from `first_port`.
     pub fn start(
         program: &Program,
         first_port: u16,
@@ -182,7 +182,7 @@ impl Nodes for Processes {
         Ok(())
     }
 
-    /// Its packets are dropped first, so that nobody hears of the end.
+    /// Drops the node's packets before killing it, so that peers see no connection reset.
     fn crash(&mut self, port: Port) -> Verdict {
         self.roll.may_crash(port)?;
         self.firewall.silence(self.roll.ip(port)?)?;
@@ -294,7 +294,7 @@ impl Drop for Processes {
     }
 }
 
-/// Removes a file or folder, if it is there.
+/// Removes a file or directory, if it exists.
 fn remove(path: &Path) -> Result<(), Trouble> {
     let removed = match path.is_dir() {
         true => fs::remove_dir_all(path),

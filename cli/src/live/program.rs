@@ -1,4 +1,4 @@
-//! Finding redis-server, and asking which version it is.
+//! Locates the redis-server binary and reads its version.
 
 use std::env;
 use std::path::{Path, PathBuf};
@@ -8,7 +8,7 @@ use hashslot_core::node::Version;
 
 use super::Trouble;
 
-/// The variable that names another redis-server than the one on the PATH.
+/// The environment variable that overrides the redis-server on the PATH.
 const VARIABLE: &str = "HASHSLOT_REDIS_SERVER";
 const NAME: &str = "redis-server";
 
@@ -16,7 +16,7 @@ const NAME: &str = "redis-server";
 /// `bind-source-addr`, CLUSTER ADDSLOTSRANGE, LINKS and SHARDS.
 const LEAST_MAJOR: u32 = 7;
 
-/// A redis-server that can be started.
+/// A redis-server executable and its version.
 #[derive(Clone, Debug)]
 pub struct Program {
     path: PathBuf,
@@ -24,17 +24,18 @@ pub struct Program {
 }
 
 impl Program {
-    /// The redis-server of this machine, if it is the one whose rules are simulated.
+    /// Finds this machine's redis-server. Fails unless its version matches `simulated`.
     pub fn find(simulated: Version) -> Result<Program, Trouble> {
         Program::at(&path_of_this_machine(), simulated)
     }
 
-    /// The redis-server of this machine, of whatever version.
+    /// Finds this machine's redis-server, of any version: `HASHSLOT_REDIS_SERVER`, or else the one
+    /// on the PATH.
     pub fn find_any() -> Result<Program, Trouble> {
         Program::of_any_version(&path_of_this_machine())
     }
 
-    /// The program at this path, if it is the one whose rules are simulated.
+    /// Checks the server at `path`. Fails unless its version matches `simulated`.
     pub fn at(path: &Path, simulated: Version) -> Result<Program, Trouble> {
         let program = Program::of_any_version(path)?;
         match simulated.includes(&program.version) {
@@ -49,7 +50,7 @@ impl Program {
         }
     }
 
-    /// The program at this path, of whatever version.
+    /// Reads the version of the server at `path`. Fails if it cannot be run or prints no version.
     pub fn of_any_version(path: &Path) -> Result<Program, Trouble> {
         let shown = path.display();
         let output = Command::new(path).arg("--version").output().map_err(|error| {
@@ -73,7 +74,7 @@ impl Program {
         Version::default().includes(&self.version)
     }
 
-    /// Whether a stage can be made of it.
+    /// Fails if the server is older than Redis 7.0, the minimum for running lessons.
     pub fn must_form_a_stage(&self) -> Result<(), Trouble> {
         must_form_a_stage(&self.version).map_err(|trouble| {
             let shown = self.path.display();
@@ -85,7 +86,7 @@ impl Program {
         &self.path
     }
 
-    /// Such as `7.0.15`.
+    /// The server's version, such as `7.0.15`.
     pub fn version(&self) -> &str {
         &self.version
     }
@@ -95,12 +96,13 @@ fn path_of_this_machine() -> PathBuf {
     env::var_os(VARIABLE).map_or_else(|| PathBuf::from(NAME), PathBuf::from)
 }
 
-/// The version in what `redis-server --version` says.
+/// Extracts the version from the output of `redis-server --version`.
 pub fn version_in(said: &str) -> Option<String> {
     said.split_whitespace().find_map(|word| word.strip_prefix("v=")).map(str::to_owned)
 }
 
-/// Whether a stage can be made of servers of this version. One that cannot be read is tried.
+/// Fails if `version` is older than 7.0, the minimum for running lessons. An unparsable version is
+/// accepted.
 pub fn must_form_a_stage(version: &str) -> Result<(), Trouble> {
     let major = version.split('.').next().and_then(|major| major.parse::<u32>().ok());
     match major.is_some_and(|major| major < LEAST_MAJOR) {

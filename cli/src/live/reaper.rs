@@ -1,10 +1,9 @@
-//! Who clears up if we cannot: a shell that outlives us.
+//! A watchdog shell that cleans up if hashslot is killed.
 //!
-//! The problem: child processes, a folder and rules of the firewall must not survive us, even if we
-//! are killed and have no chance to drop anything. The idea: a small shell reads from a pipe which
-//! processes there are. As long as we live the pipe is open. When it closes without the word
-//! `done`, the shell ends those processes and removes the rest. A key press that interrupts
-//! everybody in the terminal does not reach it.
+//! Child processes, the run directory and firewall rules must not survive hashslot, even if it is
+//! killed before any destructor runs. A small shell reads the list of processes from a pipe, which
+//! stays open while hashslot lives. If the pipe closes without the word `done`, the shell kills
+//! those processes and removes the rest. It ignores the terminal's interrupt signals.
 
 use std::io::{self, Write};
 use std::path::Path;
@@ -31,14 +30,14 @@ for pid in $pids; do kill -9 "$pid" 2>/dev/null; done
 while [ -e "$1" ] && ! rm -rf "$1" 2>/dev/null; do sleep 0.1; done
 "#;
 
-/// The shell, and the pipe that it reads.
+/// A handle to the watchdog shell and its input pipe.
 pub struct Reaper {
     shell: Child,
     pipe: Option<ChildStdin>,
 }
 
 impl Reaper {
-    /// Begins to watch over a folder.
+    /// Starts the watchdog for a run directory.
     pub fn start(folder: &Path) -> io::Result<Reaper> {
         let mut shell = Command::new("sh")
             .args(["-c", SCRIPT, "hashslot-reaper"])
@@ -51,24 +50,24 @@ impl Reaper {
         Ok(Reaper { shell, pipe })
     }
 
-    /// A process has begun, and must not outlive us.
+    /// Registers a process to kill if hashslot dies.
     pub fn begun(&mut self, pid: u32) {
         self.say(&format!("begun {pid}"));
     }
 
-    /// It has ended, and its number may be another's now.
+    /// Unregisters a process that has exited, since its PID may be reused.
     pub fn ended(&mut self, pid: u32) {
         self.say(&format!("ended {pid}"));
     }
 
-    /// There is a table of the firewall to be deleted.
+    /// Registers a firewall table to delete if hashslot dies.
     pub fn table(&mut self, name: &str) {
         self.say(&format!("table {name}"));
     }
 
     fn say(&mut self, line: &str) {
         if let Some(pipe) = &mut self.pipe {
-            // A shell that is gone cannot be told, and there is no other.
+            // If the shell is gone, there is no fallback.
             let _ = writeln!(pipe, "{line}");
         }
     }

@@ -1,4 +1,4 @@
-//! Who there is, how each node fares, and so what may be done to it.
+//! The registry of real nodes: their process states and the transitions allowed from each.
 
 use std::net::{Ipv4Addr, SocketAddrV4};
 
@@ -6,17 +6,17 @@ use hashslot_core::world::step::{Data, Port};
 
 use super::Trouble;
 
-/// What has become of a node's process.
+/// The state of a node's process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standing {
     Running,
     Paused,
     Ended,
-    /// Ended, and its machine does not answer.
+    /// The process has ended and its machine is unreachable.
     Crashed,
 }
 
-/// The nodes of a cluster, in the order in which they came.
+/// The nodes of a cluster with their addresses and process states, in order of creation.
 #[derive(Clone, Debug, Default)]
 pub struct Roll {
     members: Vec<Member>,
@@ -30,7 +30,7 @@ struct Member {
 }
 
 impl Roll {
-    /// Another node, which runs.
+    /// Registers a new, running node.
     pub fn admit(&mut self, port: Port, ip: Ipv4Addr) {
         self.members.push(Member { port, ip, standing: Standing::Running });
     }
@@ -51,7 +51,7 @@ impl Roll {
         self.find(port).map(|member| member.standing)
     }
 
-    /// Where a node listens for clients, as the others know it.
+    /// Returns a node's client address as its peers see it.
     pub fn place(&self, port: Port) -> Option<SocketAddrV4> {
         self.find(port).map(|member| SocketAddrV4::new(member.ip, port.number()))
     }
@@ -60,7 +60,7 @@ impl Roll {
         self.member(port).map(|member| member.ip)
     }
 
-    /// A node fares otherwise from now on.
+    /// Sets a node's process state. Does nothing for an unknown port.
     pub fn note(&mut self, port: Port, standing: Standing) {
         if let Some(member) = self.members.iter_mut().find(|member| member.port == port) {
             member.standing = standing;

@@ -9,7 +9,7 @@ use super::nodes::{Options, Persistence};
 const NODE_TIMEOUT: &str = "cluster-node-timeout";
 pub const PING_PERIOD: &str = "repl-ping-replica-period";
 
-/// What a stage's nodes have from its setup.
+/// Returns the redis.conf settings that follow from a setup.
 pub fn of_a_setup(setup: &Setup) -> Vec<(String, String)> {
     let Config { node_timeout_ms, repl_ping_period_s, .. } = &setup.config;
     let own = [(NODE_TIMEOUT, node_timeout_ms), (PING_PERIOD, repl_ping_period_s)];
@@ -22,12 +22,13 @@ pub fn of_a_setup(setup: &Setup) -> Vec<(String, String)> {
     settings
 }
 
-/// What follows the name of redis.conf on the command line of a node.
+/// Returns the command-line arguments that follow the path of redis.conf.
 pub fn flags(port: Port, options: &Options) -> &'static [&'static str] {
     if options.sentinels.contains(&port.number()) { &["--sentinel"] } else { &[] }
 }
 
-/// What redis.conf says of a node: names and values, those that were asked for last.
+/// Returns a node's redis.conf settings. Those from `options` come last, so they override the
+/// defaults.
 pub fn of_a_node(port: Port, options: &Options) -> Vec<(String, String)> {
     let keeps = match options.persistence {
         Persistence::Keep if !options.sentinels.contains(&port.number()) => "yes",

@@ -1,4 +1,4 @@
-//! What a real Sentinel believes of a server or of another Sentinel.
+//! Reads a real Sentinel's view of a server or of another Sentinel.
 
 use hashslot_core::data::Reply;
 use hashslot_core::world::condition::Opinion;
@@ -6,7 +6,8 @@ use hashslot_core::world::step::Port;
 
 use super::judge::Witness;
 
-/// The flags that the Sentinel `by` has for a node; nothing if it does not know this node.
+/// Returns the flags that Sentinel `by` reports for node `of`, or `None` if it does not know that
+/// node.
 pub fn flags(witness: &mut impl Witness, by: Port, of: Port) -> Option<String> {
     let mut list = |words: &[&str]| match witness.reply(by, words)? {
         Reply::Array(instances) => Some(instances),

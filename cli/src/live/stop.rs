@@ -1,18 +1,18 @@
-//! Whether a person wants all of this to end: Ctrl-C.
+//! The process-wide cancellation flag, set on Ctrl-C.
 //!
-//! Whatever waits on a real cluster looks here now and then, and goes on at once, so that who
-//! started the nodes can end them in an orderly way.
+//! Every wait on a real cluster polls this flag and returns early, so that the nodes can be shut
+//! down cleanly.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
 static WANTED: AtomicBool = AtomicBool::new(false);
 
-/// From now on nothing waits any more.
+/// Requests cancellation: all current and future waits return early.
 pub fn stop() {
     WANTED.store(true, Ordering::Relaxed);
 }
 
-/// Whether it is wanted that all ends.
+/// Whether cancellation has been requested.
 pub fn is_wanted() -> bool {
     WANTED.load(Ordering::Relaxed)
 }

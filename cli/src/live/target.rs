@@ -1,4 +1,4 @@
-//! On what a stage may stand.
+//! The backends on which real nodes can run.
 
 use std::fmt;
 use std::str::FromStr;
@@ -6,16 +6,16 @@ use std::str::FromStr;
 use super::docker::{Containers, Docker};
 use super::{Nodes, Options, Processes, Program, Trouble};
 
-/// What the nodes of a stage run on.
+/// The backend on which real nodes run.
 #[derive(Clone, Debug)]
 pub enum Target {
-    /// Child processes of this program.
+    /// Child processes that run the given server binary.
     Processes(Program),
     /// Containers of a Docker engine.
     Docker(Docker),
 }
 
-/// The kinds of targets that have a name.
+/// The kind of backend, as named on the command line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TargetKind {
     Processes,
@@ -51,7 +51,7 @@ impl FromStr for TargetKind {
 }
 
 impl Target {
-    /// Empty nodes in cluster mode that know nobody, on ports from `first_port` on.
+    /// Starts `count` empty, unconnected nodes on consecutive ports from `first_port`.
     pub fn start(
         &self,
         first_port: u16,

@@ -1,4 +1,4 @@
-//! Who translates between the names of a lesson and those of a real cluster.
+//! The interface for translating between a lesson's addresses and IDs and those of a real cluster.
 
 use std::net::{SocketAddr, SocketAddrV4};
 
@@ -7,13 +7,13 @@ use hashslot_core::data::Reply;
 
 use super::Names;
 
-/// What is said to nodes goes in through this, and what they say comes out of it.
+/// Translates commands on their way to real nodes, and replies on their way back.
 pub trait Tongue {
-    /// The real place of an address of the lesson; `None` if no client may connect to it.
+    /// Maps a lesson address to the real one; `None` if clients may not connect to it.
     fn real_place(&self, of: SocketAddrV4) -> Option<SocketAddr>;
-    /// A call as it is sent.
+    /// Translates a command to the real cluster's addresses, IDs and keys.
     fn call_to_real(&self, args: &[Bytes]) -> Vec<Bytes>;
-    /// A reply as the lesson would have it.
+    /// Translates a reply to the lesson's addresses, IDs and keys.
     fn reply_to_script(&self, reply: Reply) -> Reply;
 }
 

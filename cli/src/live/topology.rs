@@ -1,36 +1,36 @@
-//! One node's view of the cluster, as its CLUSTER NODES tells it.
+//! Parses CLUSTER NODES: one node's view of the cluster.
 
 use std::collections::BTreeSet;
 
 use hashslot_core::words::{NodeId, Slot, SlotRange};
 
-/// A node's table of nodes.
+/// A parsed CLUSTER NODES reply.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Topology {
     pub rows: Vec<Row>,
 }
 
-/// What a node says of one node.
+/// One line of CLUSTER NODES.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
     pub id: NodeId,
-    /// As it is written: `127.0.5.1:7000@17000`, with a hostname if there is one.
+    /// The address as printed, such as `127.0.5.1:7000@17000`, with the hostname if there is one.
     pub address: String,
     pub flags: BTreeSet<String>,
     pub master: Option<NodeId>,
-    /// When the ping was sent that waits for its answer, in Unix milliseconds; 0 if none does.
+    /// When the pending ping was sent, in Unix milliseconds; 0 if none is pending.
     pub ping_sent_ms: u64,
-    /// When its last pong came, in Unix milliseconds; 0 if none did.
+    /// When the last pong was received, in Unix milliseconds; 0 if there was none.
     pub pong_received_ms: u64,
     pub config_epoch: u64,
     pub is_connected: bool,
     pub slots: Vec<SlotRange>,
-    /// Slots on their way, as written: `[5061->-ID]`.
+    /// The migrating and importing slots, as printed: `[5061->-ID]`.
     pub moving: Vec<String>,
 }
 
 impl Topology {
-    /// Reads the text of CLUSTER NODES; `None` if it is none.
+    /// Parses a CLUSTER NODES reply; `None` if any line is malformed.
     pub fn parse(text: &str) -> Option<Topology> {
         let rows: Option<Vec<Row>> =
             text.lines().filter(|line| !line.is_empty()).map(Row::parse).collect();
@@ -41,19 +41,18 @@ impl Topology {
         self.rows.iter().find(|row| row.id == id)
     }
 
-    /// The node that says this.
+    /// Returns the entry of the reporting node, flagged `myself`.
     pub fn myself(&self) -> Option<&Row> {
         self.rows.iter().find(|row| row.has("myself"))
     }
 
-    /// How many slots have an owner here.
+    /// Returns the number of assigned slots.
     pub fn slot_count(&self) -> u32 {
         let lengths = self.rows.iter().flat_map(|row| &row.slots).map(length);
         lengths.sum()
     }
 
-    /// Whether two nodes say the same of who is master, who replicates whom, who serves which slot,
-    /// and who has failed.
+    /// Whether two views agree on every node's role, master, slots and FAIL flag.
     pub fn agrees_with(&self, other: &Topology) -> bool {
         let sorted = |view: &Topology| {
             let mut rows: Vec<_> = view
@@ -97,7 +96,7 @@ impl Row {
         })
     }
 
-    /// Whether it has this flag; `fail?` is PFAIL, `fail` is FAIL.
+    /// Whether the node has this flag; `fail?` is PFAIL, `fail` is FAIL.
     pub fn has(&self, flag: &str) -> bool {
         self.flags.contains(flag)
     }

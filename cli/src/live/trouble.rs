@@ -1,8 +1,8 @@
-//! Why something could not be done on a real cluster, and what to do about it.
+//! The error type for operations on real clusters.
 
 use std::fmt;
 
-/// A sentence that says what is wrong, and the remedy.
+/// An error from a real cluster: a message that states the problem and its remedy.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Trouble(String);
 

@@ -21,7 +21,7 @@ Exit codes:
   1  the file could not be written
   2  the file exists already, or the command line could not be understood";
 
-/// The lesson, with this word in place of its title.
+/// The lesson template, with the token [`TITLE`] in place of its title.
 pub const LESSON: &str = include_str!("lesson.md");
 const TITLE: &str = "TITLE";
 const ANY_TITLE: &str = "My lesson";
@@ -49,7 +49,7 @@ pub fn run(args: &NewArgs) -> Result<(), Failure> {
     Ok(())
 }
 
-/// A name as one types it in a shell.
+/// Quotes a file name for a shell, if necessary.
 fn quoted(name: &str) -> String {
     match name.chars().all(|c| c.is_alphanumeric() || "-_./".contains(c)) {
         true => name.to_owned(),
@@ -57,7 +57,7 @@ fn quoted(name: &str) -> String {
     }
 }
 
-/// The name of the file as a title, without its number: `03-where-is-my-key.md`.
+/// Derives a title from a file name: `03-where-is-my-key.md` gives `Where is my key`.
 fn title_of(path: &Path) -> String {
     let stem = path.file_stem().unwrap_or_default().to_string_lossy().replace(['-', '_'], " ");
     let name = stem.trim_start_matches(|c: char| c.is_ascii_digit() || c == ' ').trim();

@@ -1,7 +1,8 @@
-//! `hashslot replay LESSON --on TARGET`: the same lesson on a real cluster, compared.
+//! `hashslot replay LESSON --on TARGET`: runs a lesson on a real cluster and compares it with the
+//! simulator.
 //!
-//! `target` opens what was named, `progress` shows how far it is, `output` writes the reports. What
-//! is compared and how stands in `hashslot::compare`.
+//! This module opens the target, shows progress and writes the reports. The comparison itself is in
+//! the library.
 
 mod output;
 mod progress;
@@ -130,7 +131,7 @@ pub fn run(args: &ReplayArgs) -> Result<(), Failure> {
     }
 }
 
-/// An option that would be silently ignored is a mistake.
+/// Rejects options that would have no effect on the chosen target.
 fn refuse_what_has_no_effect(args: &ReplayArgs) -> Result<(), Failure> {
     let is_existing = matches!(args.on, On::Existing(_));
     let is_docker = args.on == On::Stage(TargetKind::Docker);

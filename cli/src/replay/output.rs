@@ -1,4 +1,4 @@
-//! Where reports go: to standard output as they come, or into a file at the end.
+//! Writes replay reports: to standard output as they complete, or to a file at the end.
 
 use std::fs::{self, File};
 use std::io::{self, Write};
@@ -14,7 +14,7 @@ use crate::terminal::{Ink, Terminal};
 
 const REPORT: Mode = Mode::Replace("a report of `replay`", &is_report);
 
-/// Whether a file begins like a report in one of the three forms.
+/// Whether a file starts like a report in one of the three formats.
 fn is_report(bytes: &[u8]) -> bool {
     let head = String::from_utf8_lossy(&bytes[..bytes.len().min(4_096)]);
     let is_text = head.lines().nth(1).is_some_and(|it| it.contains(" ms, compared with "));
@@ -48,7 +48,7 @@ impl Output {
             match self.form {
                 Form::Text => print(&painted(&report, Terminal::stdout()))?,
                 Form::Json => print(&json(&report)?)?,
-                // A page has its end only when all is known.
+                // The HTML page is written only when all reports are complete.
                 Form::Html => {}
             }
         }
@@ -65,7 +65,7 @@ impl Output {
         };
         let written = file::write(path, self.whole()?.as_bytes(), REPORT);
         written.or_else(|failure| {
-            // What was found out must not be lost with the file.
+            // Print the reports, so that they are not lost with the file.
             for report in &self.reports {
                 print(&painted(report, Terminal::stdout()))?;
             }

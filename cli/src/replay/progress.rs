@@ -1,4 +1,4 @@
-//! How far a replay is.
+//! The progress line of a replay.
 
 use std::sync::Arc;
 
@@ -26,7 +26,7 @@ impl Progress {
         self.lines = lines_of(lesson, pace).len();
     }
 
-    /// A line is about to be done.
+    /// Shows the line that is about to run.
     pub fn line(&mut self, line: usize, action: &Line) {
         self.done += 1;
         let place = if line == 0 { String::new() } else { format!("line {line}: ") };

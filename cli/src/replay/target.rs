@@ -1,4 +1,4 @@
-//! What a lesson is played on: opening it, and ending it whatever happens.
+//! Opens the target of a replay, runs the lesson on it, and shuts it down.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -21,12 +21,12 @@ use crate::errln;
 use crate::failure::Failure;
 use crate::terminal::without_credentials;
 
-/// What may play a lesson.
+/// The target of a replay, from `--on`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum On {
-    /// Nodes of its own.
+    /// Nodes that hashslot starts itself.
     Stage(TargetKind),
-    /// The cluster to which this node belongs.
+    /// The existing cluster that contains the node at this address.
     Existing(String),
 }
 
@@ -51,8 +51,8 @@ impl std::fmt::Display for On {
     }
 }
 
-/// Has everything end in an orderly way at the first Ctrl-C, and at once at the second; where there
-/// are containers, it is their watcher who removes them and ends us then.
+/// Installs the Ctrl-C handler: the first press cancels gracefully, the second exits at once. With
+/// containers, their own signal handler removes them and exits on the second press.
 pub fn end_on_ctrl_c(on: &On) -> Result<(), Failure> {
     let has_containers = *on == On::Stage(TargetKind::Docker);
     leave_first_interrupt();
@@ -73,7 +73,7 @@ pub fn end_on_ctrl_c(on: &On) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Plays a lesson on the target that was named.
+/// Replays a lesson on the target given by `--on`.
 pub fn replay(
     lesson: &Arc<Lesson>,
     pace: Pace,
@@ -120,7 +120,7 @@ fn on_stage(
         form: &World::try_formed,
     };
     let (simulated, cluster) = thread::scope(|scope| {
-        // Most of the time in which a cluster forms is waiting.
+        // Simulate in parallel, since forming the real cluster is mostly waiting.
         let simulating = scope.spawn(|| simulate_all(&plan));
         let cluster = Cluster::on(&target, &setup, options);
         (simulating.join().expect("the simulator does not panic"), cluster)
@@ -139,7 +139,7 @@ fn on_stage(
     Ok(report)
 }
 
-/// The version of Valkey or Redis that the nodes themselves state.
+/// Returns the Valkey or Redis version that the nodes report.
 fn version_of(cluster: &mut Cluster) -> String {
     let lowest = cluster.nodes().ports().into_iter().min();
     let info = lowest.and_then(|port| cluster.ask_text(port, &["INFO", "server"]));
@@ -148,7 +148,8 @@ fn version_of(cluster: &mut Cluster) -> String {
     version.unwrap_or("unknown").trim().to_owned()
 }
 
-/// Parts of views in which the owner of an existing cluster has a hand.
+/// View parts that the other users of an existing cluster influence, and that are therefore not
+/// compared.
 const NOT_OURS: &[&str] = &["db0", "connected_slaves"];
 
 fn on_existing(
@@ -216,7 +217,7 @@ fn resolve(address: &Address) -> Result<SocketAddr, Failure> {
     })
 }
 
-/// A warning, if what is there is not of the version that is simulated.
+/// Returns a warning if the real release is not the simulated one.
 fn not_compared(release: &str, simulated: &Profile) -> Option<String> {
     (!simulated.says(release)).then(|| {
         let simulated = simulated.version.title();
@@ -232,7 +233,7 @@ fn say_what_is_kept(cluster: &Cluster) {
     errln!("Left running: {what}, at {places}. `hashslot clean` ends them.");
 }
 
-/// A target that cannot be had. If it was broken off, that is why.
+/// Converts an error in opening the target. After Ctrl-C, reports the interruption instead.
 fn unable(trouble: Trouble) -> Failure {
     match stop::is_wanted() {
         true => Failure::Interrupted,
@@ -249,7 +250,7 @@ fn stopped(_: Stopped) -> Failure {
     }
 }
 
-/// The command that does it again.
+/// Returns the command line that repeats this replay.
 fn again(lesson: &Lesson, args: &ReplayArgs) -> String {
     let shelved = SHELF.iter().find(|shelved| shelved.file == lesson.file);
     let name = shelved.map_or(&lesson.file[..], |shelved| shelved.id);

@@ -13,27 +13,27 @@ use crate::errln;
 use crate::failure::Failure;
 use crate::file::shown;
 
-/// Platforms put each student's file into a folder of its own; deeper than this, nothing is found.
+/// Maximum directory depth searched. Platforms put each student's file in its own directory.
 const DEPTH_MAX: usize = 4;
-/// How the page calls what is saved.
+/// The file name under which the web app saves a lab.
 const SAVED_AS: &str = "hashslot.lab";
-/// No lab that a person saves is larger.
+/// Maximum size of a saved lab.
 const BYTES_MAX: u64 = 8 << 20;
-/// Beside the submissions, these are the teacher's own files.
+/// Extensions of the teacher's own files, which are skipped at the top level.
 const TEACHERS: [&str; 5] = ["csv", "json", "jsonl", "md", "xlsx"];
 
-/// A submission, not yet played.
+/// A student's submission, not yet replayed.
 pub struct Found {
-    /// The name of the file; in a folder, with the folders below it.
+    /// The student's name, derived from the file's path within the directory or archive.
     pub student: String,
-    /// The saved lab, or why the file is none.
+    /// The saved lab, or the reason why the file is not one.
     pub text: Result<String, String>,
 }
 
-/// A file by its path within the folder or archive, and its lab.
+/// A file's path within the directory or archive, and its saved lab or an error.
 type Entry = (PathBuf, Result<String, String>);
 
-/// The submissions in a file, a folder or a ZIP file.
+/// Collects the submissions in a file, a directory or a ZIP archive.
 pub fn find(path: &Path) -> Result<Vec<Found>, Failure> {
     let unreadable = |error| Failure::usage(format!("{} cannot be read: {error}", shown(path)));
     let mut entries = Vec::new();
@@ -73,7 +73,7 @@ pub fn find(path: &Path) -> Result<Vec<Found>, Failure> {
 fn walk(root: &Path, folder: &Path, entries: &mut Vec<Entry>) -> io::Result<()> {
     for entry in fs::read_dir(root.join(folder))? {
         let entry = entry?;
-        // Links are not followed: they may lead in a circle.
+        // Symlinks are not followed, since they may form a cycle.
         let (kind, name) = (entry.file_type()?, folder.join(entry.file_name()));
         if kind.is_dir() && folder.components().count() < DEPTH_MAX {
             walk(root, &name, entries)?;
@@ -99,7 +99,7 @@ fn unzip(path: &Path) -> io::Result<Vec<Entry>> {
             _ if is_encrypted => None,
             CompressionMethod::STORE => Some(packed),
             CompressionMethod::DEFLATE => {
-                // A longer or damaged entry is judged by its beginning.
+                // An oversized or damaged entry is classified by the part that was decompressed.
                 let most = BYTES_MAX as usize + 1;
                 let bytes = miniz_oxide::inflate::decompress_to_vec_with_limit(&packed, most);
                 Some(bytes.unwrap_or_else(|error| error.output))
@@ -140,14 +140,15 @@ fn has_extension(path: &Path, extensions: &[&str]) -> bool {
     path.extension().is_some_and(|own| extensions.iter().any(|it| own.eq_ignore_ascii_case(it)))
 }
 
-/// What macOS and Windows add to folders and archives.
+/// Whether this is a metadata file that macOS or Windows adds to directories and archives.
 fn is_system_file(path: &Path) -> bool {
     path.iter().map(|part| part.to_string_lossy().to_lowercase()).any(|part| {
         part.starts_with('.') || ["__macosx", "thumbs.db", "desktop.ini"].contains(&&*part)
     })
 }
 
-/// What two files of one student have in common: the folder of [`SAVED_AS`], or else the stem.
+/// Returns the key that groups one student's files: the directory of a [`SAVED_AS`] file, or else
+/// the path without its extension.
 fn owner(path: &Path) -> PathBuf {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
     match folder {

@@ -1,5 +1,4 @@
-//! `hashslot results FILES...`: what students have done in lessons, read from the labs that they
-//! have saved on the page.
+//! `hashslot results FILES...`: summarizes students' work from the labs they saved in the web app.
 
 mod files;
 mod table;

@@ -1,4 +1,4 @@
-//! The results of a class as a table: for people, for a spreadsheet, and for programs.
+//! Formats the results of a class as text, CSV or JSON.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
@@ -9,14 +9,14 @@ use unicode_width::UnicodeWidthStr;
 use super::work::{Task, Work};
 use crate::terminal::harmless;
 
-/// One file.
+/// The result for one submitted file.
 pub struct Row {
     pub student: String,
-    /// What was done, or why the file cannot be read.
+    /// The student's work, or the reason why the file cannot be read.
     pub work: Result<Work, String>,
 }
 
-/// What a student has done, in numbers.
+/// One student's counts of questions, goals and stars.
 struct Totals {
     questions: usize,
     answered: usize,
@@ -43,7 +43,7 @@ impl Totals {
 
 const HEAD: [&str; 7] = ["student", "lesson", "answered", "right", "goals", "stars", "finished"];
 
-/// The table, and then which questions were hard.
+/// Writes the text table, followed by the questions ranked by difficulty.
 pub fn write_text(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
     let mut lines: Vec<Vec<String>> = vec![HEAD.map(str::to_owned).to_vec()];
     for row in rows {
@@ -88,16 +88,16 @@ pub fn write_text(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
     write_hard(rows, out)
 }
 
-/// What a class made of one question.
+/// The class's results for one question.
 #[derive(Default)]
 struct Tried<'a> {
     right: usize,
     count: usize,
-    /// As the question was put; students may have variants of it.
+    /// The wordings of the question, which differ if students have variants.
     texts: BTreeSet<&'a str>,
 }
 
-/// For each lesson its questions and goals, the hardest first.
+/// Writes each lesson's questions and goals, the hardest first.
 fn write_hard(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
     let mut lessons: BTreeMap<&str, BTreeMap<usize, Tried>> = BTreeMap::new();
     for work in rows.iter().filter_map(|row| row.work.as_ref().ok()) {
@@ -122,7 +122,8 @@ fn write_hard(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
     Ok(())
 }
 
-/// Begins with a byte order mark, without which some spreadsheets misread names.
+/// Writes the results as CSV, with a byte order mark, without which some spreadsheets misread
+/// names.
 pub fn write_csv(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
     write!(out, "\u{feff}student,lesson,questions,answered,right,goals,reached,stars,finished,")?;
     write!(out, "remark\r\n")?;
@@ -142,7 +143,7 @@ pub fn write_csv(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
     Ok(())
 }
 
-/// A text that stays text: what begins like a formula gets an apostrophe before it.
+/// Escapes a CSV cell. Text that starts like a formula is prefixed with an apostrophe.
 pub fn cell(text: &str) -> String {
     let text = harmless(text);
     let is_formula = text.trim_start().starts_with(['=', '+', '-', '@', '\t']);

@@ -1,4 +1,4 @@
-//! The work of one student: a saved lab, played again, and what came of each question and goal.
+//! Replays one student's saved lab, and extracts the result of each question and goal.
 
 use hashslot_core::lab::{Answer, Ask, Lab, Pause, Request};
 use hashslot_core::lesson::{Block, RunnerAsk};
@@ -10,24 +10,24 @@ pub struct Work {
     pub lesson: String,
     pub is_finished: bool,
     pub tasks: Vec<Task>,
-    /// What is not as it was when the student saved it.
+    /// A note on anything that differs from when the student saved the lab.
     pub remark: Option<String>,
 }
 
 /// A question, or a goal.
 #[derive(Debug, Serialize)]
 pub struct Task {
-    /// Its line in the file of the lesson.
+    /// The task's line in the lesson file.
     pub line: usize,
     pub text: String,
     pub is_goal: bool,
-    /// Whether the answer was right, or the goal was reached; nothing if the student did not try.
+    /// Whether the answer was right or the goal was reached; `None` if the student did not try.
     pub is_right: Option<bool>,
-    /// How few steps a goal took: one to three stars.
+    /// The rating of a reached goal, from one to three stars; fewer steps earn more.
     pub stars: usize,
 }
 
-/// Plays a lab to where it was saved.
+/// Replays a saved lab to the point where it was saved.
 pub fn read(student: &str, text: String) -> Result<Work, String> {
     let ask = Ask::OpenText { file: student.to_owned(), source: text };
     let answer = Lab::new().handle(Request { id: 0, ask }).pop().map(|response| response.answer);
@@ -43,7 +43,7 @@ pub fn read(student: &str, text: String) -> Result<Work, String> {
             })
         }
         Some(Answer::Refused { hint }) => {
-            // On the page, these come as links.
+            // The hint is worded for the web app, where labs arrive as links.
             let why = hint.split(';').next().unwrap_or_default().replace("this link", "this one");
             Err(format!("ask the student to save the file again: {why}"))
         }
@@ -52,7 +52,7 @@ pub fn read(student: &str, text: String) -> Result<Work, String> {
     }
 }
 
-/// A block as a task, if it is one, and what came of it.
+/// Converts a question or goal block and its verdict to a task; `None` for other blocks.
 fn task_of(block: &Block, verdict: Option<&RunnerAsk>) -> Option<Task> {
     let (text, is_goal) = match block {
         Block::Predict(predict) => (&predict.ask, false),

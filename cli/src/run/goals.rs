@@ -1,6 +1,6 @@
-//! Goals: the person types steps until one is reached, or gives up.
+//! Goals in the terminal: the user types steps until the goal is reached, or gives up.
 //!
-//! Where nobody answers, the solution is shown.
+//! In non-interactive mode, the solution is shown.
 
 use hashslot_core::lesson::{Goal, Observation, RunnerAsk};
 
@@ -10,7 +10,7 @@ use super::play::Play;
 use crate::failure::Failure;
 
 impl Play {
-    /// Shows the task, and does the steps of the person.
+    /// Shows the task, and runs the steps that the user types.
     pub(super) fn goal(&mut self, goal: &Goal) -> Result<(), Failure> {
         self.screen.show(&Item::Goal(Task {
             line: goal.line,
@@ -47,7 +47,8 @@ impl Play {
         Ok(())
     }
 
-    /// Shows what it cost, and a solution unless none is cheaper.
+    /// Shows the cost of the attempt, and the reference solution unless the attempt earned three
+    /// stars.
     pub(super) fn goal_verdict(&mut self, goal: &Goal, spent: Option<u32>) -> Result<(), Failure> {
         let stars = spent.map(|spent| goal.stars(spent));
         let (mut solution, mut events) = (Vec::new(), Vec::new());

@@ -1,10 +1,10 @@
-//! What playing a lesson shows, one thing at a time: for a person, or as one line of JSON.
+//! The output items of `hashslot run`, rendered as text or as one JSON line each.
 
 use hashslot_core::lesson::{Diagnostic, Markdown};
 use hashslot_core::view::Told;
 use serde::{Serialize, Serializer};
 
-/// One thing to show. In JSON its `kind` is the name in small letters.
+/// One item of lesson output. In JSON, `kind` is the variant name in snake case.
 #[derive(Debug, Serialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum Item {
@@ -26,13 +26,13 @@ pub enum Item {
 }
 
 impl Item {
-    /// Whether it belongs to a transcript.
+    /// Whether the item belongs to a lab transcript.
     pub fn is_of_lab(&self) -> bool {
         matches!(self, Item::Step { .. } | Item::Printed { .. } | Item::Event(_))
     }
 }
 
-/// Markdown; in JSON its source.
+/// Markdown that serializes as its source text.
 #[derive(Clone, Debug)]
 pub struct Prose(pub Markdown);
 
@@ -42,14 +42,15 @@ impl Serialize for Prose {
     }
 }
 
-/// News, in words.
+/// A notable trace event, described in words.
 #[derive(Debug, Serialize)]
 pub struct Event {
     pub elapsed_us: u64,
-    /// Who noticed it.
+    /// The node that observed the event.
     pub node: String,
     pub text: String,
-    /// Whether a learner should stop here: the first suspicion, the vote, a lost write.
+    /// Whether this is a key moment for the learner, such as the first PFAIL, a vote or a lost
+    /// write.
     pub is_moment: bool,
 }
 
@@ -64,7 +65,7 @@ impl Event {
     }
 }
 
-/// A question about the next step. Options are numbered from 1, everywhere.
+/// A prediction about the next step. Options are numbered from 1 in all items.
 #[derive(Debug, Serialize)]
 pub struct Prediction {
     pub line: usize,
@@ -73,28 +74,28 @@ pub struct Prediction {
     pub options: Vec<Vec<String>>,
 }
 
-/// What the run said.
+/// The outcome of a prediction.
 #[derive(Debug, Serialize)]
 pub struct Verdict {
-    /// Nobody chose when nobody was asked.
+    /// The option that the user chose; `None` in non-interactive mode.
     pub chosen: Option<usize>,
     pub right: Option<usize>,
     pub got: Vec<String>,
-    /// Why each of the others was wrong.
+    /// The wrong options, each with its explanation.
     pub others: Vec<Other>,
 }
 
-/// An option that is wrong.
+/// A wrong option of a prediction.
 #[derive(Clone, Debug, Serialize)]
 pub struct Other {
     pub option: usize,
-    /// The rule that forbids it.
+    /// The rule that makes this option impossible.
     pub never: Option<Prose>,
-    /// Steps after which it would be right.
+    /// Steps that would make this option right.
     pub counter: Vec<String>,
 }
 
-/// What would have been.
+/// The result of a counter-run: an alternative run meant to make a wrong option come true.
 #[derive(Debug, Serialize)]
 pub struct CounterRun {
     pub option: usize,
@@ -104,7 +105,7 @@ pub struct CounterRun {
     pub came_true: bool,
 }
 
-/// A question that the author answers.
+/// A quiz question, whose answer is given by the lesson's author.
 #[derive(Debug, Serialize)]
 pub struct Question {
     pub line: usize,
@@ -114,36 +115,36 @@ pub struct Question {
     pub options: Vec<Prose>,
 }
 
-/// The author's answer.
+/// The outcome of a quiz question.
 #[derive(Debug, Serialize)]
 pub struct QuizVerdict {
-    /// Nobody chose when nobody was asked.
+    /// The options that the user chose; `None` in non-interactive mode.
     pub chosen: Option<Vec<usize>>,
     pub right: Vec<usize>,
     pub is_right: bool,
-    /// What is said of the options that were chosen.
+    /// The feedback on the chosen options.
     pub feedback: Vec<Prose>,
     pub explanation: Prose,
 }
 
-/// A state that is to be reached.
+/// A goal: a cluster state that the user must reach.
 #[derive(Debug, Serialize)]
 pub struct Task {
     pub line: usize,
     pub task: Prose,
     pub tools: Vec<String>,
-    /// How many steps with tools there may be.
+    /// Maximum number of steps that use tools.
     pub budget: u32,
     pub hints: Vec<Prose>,
 }
 
-/// How a goal ended.
+/// The outcome of a goal.
 #[derive(Debug, Serialize)]
 pub struct GoalVerdict {
-    /// What it cost, as in `2 steps`; nothing if it was not reached.
+    /// The cost of the attempt, as in `2 steps`; `None` if the goal was not reached.
     pub spent: Option<String>,
     pub stars: Option<usize>,
-    /// The steps of a solution that costs less, if there is one, and what they bring about.
+    /// The steps of the reference solution; empty if the attempt earned three stars.
     pub solution: Vec<String>,
     pub events: Vec<Event>,
 }

@@ -1,19 +1,19 @@
-//! Who sits before the terminal: a person who answers, or nobody.
+//! User input during a lesson, interactive or not.
 
 use std::io::{self, BufRead};
 
 use crate::failure::Failure;
 
-/// Where answers come from.
+/// The source of answers: a user's input stream, or none in non-interactive mode.
 pub enum Learner {
     Nobody,
     Person(Box<dyn BufRead>),
 }
 
-/// What was typed at a prompt.
+/// A parsed line of user input.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Typed {
-    /// Enter alone.
+    /// An empty line.
     Enter,
     Numbers(Vec<usize>),
     Text(String),
@@ -28,7 +28,7 @@ impl Learner {
         matches!(self, Learner::Person(_))
     }
 
-    /// Reads a line. The end of the input and `q` leave the lesson.
+    /// Reads one line of input. Returns `Failure::Left` on end of input or `q`.
     pub fn read(&mut self) -> Result<Typed, Failure> {
         let Learner::Person(input) = self else { return Ok(Typed::Enter) };
         let mut line = String::new();
@@ -44,7 +44,7 @@ impl Learner {
     }
 }
 
-/// Numbers with spaces or commas between them; anything else is text.
+/// Parses numbers separated by spaces or commas; anything else is text.
 fn understand(text: &str) -> Typed {
     let words = text.split([' ', ',']).filter(|word| !word.is_empty());
     let numbers: Result<Vec<usize>, _> = words.map(str::parse).collect();

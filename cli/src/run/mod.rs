@@ -1,8 +1,7 @@
-//! `hashslot run LESSON`: plays a lesson in the terminal; or a run that was saved or recorded.
+//! `hashslot run LESSON`: plays a lesson in the terminal, or replays a saved or recorded run.
 //!
-//! The player (in core) plays the lesson; this shows what it does and asks the person. `item` is
-//! what can be shown, `screen` how, `learner` who answers, `play` the conversation,
-//! `questions` its predictions and quizzes, `goals` its goals; `recorded` plays a run.
+//! The core crate's player runs the lesson; this module shows its output and prompts the user for
+//! predictions, quizzes and goals.
 
 mod goals;
 mod item;
@@ -97,7 +96,7 @@ pub fn run(args: &RunArgs) -> Result<(), Failure> {
     Play::new(Arc::new(lesson), learner, screen).play()
 }
 
-/// Shows the mistakes of a file.
+/// Prints diagnostics to standard error and returns `Failure::Shown`.
 fn shown(mistakes: &[Diagnostic]) -> Failure {
     output::to_stderr(&render_all(mistakes, Terminal::stderr().colour));
     Failure::Shown

@@ -1,8 +1,9 @@
-//! The conversation: what the lesson wants next is shown, and the person's answer handed back.
+//! The main loop of a lesson in the terminal: shows each request of the player and returns the
+//! user's answer.
 //!
-//! A person may go their own way at every prompt: a line such as `$ beliefs 7000` is done on a
-//! branch of their own, and the lesson goes on, where it was, at the next Enter. At a goal, these
-//! lines are what the lesson waits for.
+//! At any prompt the user may type a script line, such as `$ beliefs 7000`. It runs on a separate
+//! branch, and the next Enter returns to the lesson where it was. During a goal, these lines are
+//! the user's attempt.
 
 use std::sync::Arc;
 
@@ -27,7 +28,7 @@ pub struct Play {
     pub(super) screen: Screen,
     /// The lines of the lesson, for diagnostics.
     lines: Vec<String>,
-    /// How many findings were looked at.
+    /// The number of findings already processed.
     told: usize,
     /// The branch whose counter-run was shown last.
     pub(super) counters_shown: usize,
@@ -58,7 +59,7 @@ impl Play {
         }
     }
 
-    /// Shows what is asked, and tells the player the answer.
+    /// Handles one request of the player, and responds to it.
     fn answer(&mut self, ask: RunnerAsk) -> Result<(), Failure> {
         let lesson = Arc::clone(&self.lesson);
         match ask {
@@ -111,7 +112,7 @@ impl Play {
     }
 
     fn prose(&mut self, prose: &Text, next: Option<&Block>) -> Result<(), Failure> {
-        // It may have been a comment, which nobody is to see.
+        // The block may hold only a comment, which is not shown.
         if prose.text.nodes.is_empty() {
             return self.seen();
         }
@@ -132,7 +133,7 @@ impl Play {
         self.seen()
     }
 
-    /// Does a step of a `lab`.
+    /// Runs one step of a `lab` block and shows its output.
     fn step(&mut self, line: usize, text: String) -> Result<(), Failure> {
         let elapsed_us = self.elapsed().micros();
         self.screen.show(&Item::Step { line, elapsed_us, text })?;
@@ -145,7 +146,7 @@ impl Play {
         Ok(())
     }
 
-    /// Shows the news from a position of the trace on.
+    /// Shows the notable events from trace position `from` on.
     pub(super) fn show_news(&mut self, from: usize) -> Result<(), Failure> {
         for told in news::since(self.player.session(), from) {
             self.screen.show(&Item::Event(Event::of(&told)))?;
@@ -153,7 +154,7 @@ impl Play {
         Ok(())
     }
 
-    /// Waits for Enter; lines of the person's own are done meanwhile.
+    /// Waits for Enter, running any script lines that the user types meanwhile.
     pub(super) fn wait(&mut self, prompt: &str) -> Result<(), Failure> {
         while self.read(prompt)? != Typed::Enter {
             self.screen.say("Enter continues, q quits; or type a step, as in $ beliefs 7000")?;
@@ -161,7 +162,7 @@ impl Play {
         Ok(())
     }
 
-    /// Reads an answer; lines of the person's own are done until one comes.
+    /// Reads an answer, running any script lines that the user types before it.
     pub(super) fn read(&mut self, prompt: &str) -> Result<Typed, Failure> {
         loop {
             if !self.learner.is_there() {
@@ -179,7 +180,7 @@ impl Play {
         }
     }
 
-    /// Does a line that is not in the lesson.
+    /// Runs a script line typed by the user and shows its output.
     pub(super) fn do_line(&mut self, text: &str) -> Result<(), Failure> {
         let line = match Line::parse_bare(text) {
             Ok(line) => line,
@@ -194,7 +195,7 @@ impl Play {
         Ok(self.screen.show(&Item::Printed { lines })?)
     }
 
-    /// Leaves the person's own branch, if they are on one.
+    /// Returns to the lesson's branch, if the user is on a branch of their own.
     fn come_back(&mut self) -> Result<(), Failure> {
         let Some(branch) = self.player.branch() else { return Ok(()) };
         self.player.back_to_lesson();
@@ -224,7 +225,7 @@ impl Play {
     }
 }
 
-/// A sight in words, and the question that shows it as text.
+/// Returns the label of a `look` target, and the query that shows it as text, if there is one.
 fn described(sight: Sight) -> (String, Option<Ask>) {
     match sight {
         Sight::Beliefs(node) => (format!("beliefs {node}"), Some(Ask::Beliefs(Some(node)))),

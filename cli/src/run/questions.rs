@@ -1,7 +1,7 @@
-//! Predictions and quizzes: asked, answered, judged.
+//! Predictions and quizzes in the terminal: prompts, answers and verdicts.
 //!
-//! Where nobody answers, the right answer is shown: of a quiz it stands in the lesson, of a
-//! prediction the run says it.
+//! In non-interactive mode, the right answer is shown. It comes from the lesson for a quiz, and
+//! from the run for a prediction.
 
 use hashslot_core::lesson::{self, Choice, Marks, Observation, Predict, Quiz};
 use hashslot_core::words::{Span, Time};
@@ -16,7 +16,7 @@ use crate::failure::Failure;
 use crate::news;
 
 impl Play {
-    /// Asks what the next step will print; the player does it after the answer.
+    /// Prompts for the output of the next step. The player runs the step after the answer.
     pub(super) fn predict(&mut self, predict: &Predict) -> Result<(), Failure> {
         self.screen.show(&Item::Prediction(Prediction {
             line: predict.line,
@@ -35,7 +35,8 @@ impl Play {
         self.show_news(from)
     }
 
-    /// A person does not see wildcards, a program sees what is written.
+    /// Returns the text of each option: without wildcards for a user, verbatim in non-interactive
+    /// mode.
     fn options_of(&self, predict: &Predict) -> Vec<Vec<String>> {
         let options = 0..predict.options.len();
         match self.learner.is_there() {
@@ -44,7 +45,7 @@ impl Play {
         }
     }
 
-    /// Reads the number of an option, from 1.
+    /// Prompts until the user enters a valid one-based option number.
     fn choose(&mut self, prompt: &str, count: usize) -> Result<usize, Failure> {
         loop {
             match self.read(prompt)? {
@@ -76,7 +77,7 @@ impl Play {
         Ok(self.screen.show(&Item::Verdict(verdict))?)
     }
 
-    /// Goes on, or plays the counter-run that the person wants to see.
+    /// Offers the counter-runs of a prediction, and plays the chosen one or continues.
     pub(super) fn offer_counter_runs(&mut self, predict: &Predict) -> Result<(), Failure> {
         let numbered = predict.options.iter().zip(1..);
         let offered: Vec<usize> = numbered
@@ -101,7 +102,7 @@ impl Play {
         }
     }
 
-    /// Whether a counter-run was played that was not shown yet.
+    /// Whether a counter-run has been played but not yet shown.
     pub(super) fn has_new_branch(&self) -> bool {
         self.player.session().branches().len() > self.counters_shown.max(1)
     }
@@ -125,7 +126,7 @@ impl Play {
         }))?)
     }
 
-    /// The news of a branch since it was forked.
+    /// Returns the notable events of a branch since it was forked.
     pub(super) fn events_of(&self, branch: &Branch) -> Vec<Event> {
         let forked_at = branch.from().map_or(Time::ZERO, |(_, at)| at);
         let after = forked_at + Span::from_micros(1);
@@ -186,7 +187,7 @@ fn texts(option: &Choice) -> Vec<String> {
     option.output.iter().map(|line| line.text.clone()).collect()
 }
 
-/// The numbers of the right options, from 1.
+/// Returns the one-based numbers of the right options.
 fn right_of(quiz: &Quiz) -> Vec<usize> {
     let numbered = quiz.options.iter().zip(1..);
     numbered.filter(|(option, _)| option.is_right).map(|(_, number)| number).collect()

@@ -1,5 +1,5 @@
-//! `hashslot run FILE` of a run: one that was saved, or recorded with real clients. It is played to
-//! its end, and its digest is compared with the one that stands there.
+//! `hashslot run FILE` for a saved or recorded run: replays it to the end and compares its digest
+//! with the one in the file.
 
 use std::io::{self, Write};
 
@@ -11,26 +11,26 @@ use serde::Serialize;
 use crate::failure::Failure;
 use crate::output;
 
-/// A longer text is not read.
+/// Maximum size of a run file.
 const BYTES_MAX: usize = 1 << 30;
-/// How many times as long as in the page a run may last.
+/// The CLI's limit on a run's simulated time, as a multiple of the web app's.
 const PATIENCE: u64 = 100;
 
-/// For whom the report is.
+/// The output format of the report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Form {
     Text,
     Json,
 }
 
-/// What became of a run that was played.
+/// The result of replaying a run.
 #[derive(Debug, Serialize)]
 struct Report<'a> {
     file: &'a str,
     elapsed_us: u64,
     inputs: usize,
     digest: String,
-    /// The one that the file says, if its end is there.
+    /// The digest recorded in the file; `None` if the file is truncated.
     digest_in_file: Option<String>,
     verdict: Verdict,
 }
@@ -40,11 +40,12 @@ struct Report<'a> {
 enum Verdict {
     Same,
     Different,
-    /// The end of the file is missing: its writer was killed.
+    /// The end of the file is missing, because its writer was killed.
     Unfinished,
 }
 
-/// Plays a run; `name` is that of its file.
+/// Replays the run in `text` and prints a report. `name` is its file name. Fails if the digests
+/// differ.
 pub fn play(name: &str, text: &str, form: Form) -> Result<(), Failure> {
     if text.len() > BYTES_MAX {
         return Err(Failure::usage(format!("{name} has more than 1 GiB: record a shorter run")));
@@ -101,7 +102,7 @@ fn tell(report: &Report<'_>, ending: Ending, out: &mut impl Write) -> io::Result
     writeln!(out, "{}", remark.as_deref().unwrap_or("The same digest as in the file."))
 }
 
-/// A duration for people.
+/// Formats a duration, as in `1.5 s` or `2 min 3 s`.
 fn short(span: Span) -> String {
     let tenths = span.millis() / 100;
     match tenths {

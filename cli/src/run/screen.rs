@@ -1,4 +1,4 @@
-//! Where a lesson is shown: as text for a person, or as JSON Lines for a program.
+//! Renders lesson output as terminal text or as JSON Lines.
 
 use std::io::{self, Write};
 
@@ -48,7 +48,7 @@ impl Screen {
         }
     }
 
-    /// Asks for a line; nothing where nobody reads.
+    /// Prints an input prompt. Does nothing in JSON mode.
     pub fn prompt(&self, text: &str) -> io::Result<()> {
         let Screen::Text { terminal, .. } = self else { return Ok(()) };
         let mut out = output::stdout();
@@ -56,7 +56,7 @@ impl Screen {
         out.flush()
     }
 
-    /// Says a sentence to the person; nothing where nobody reads.
+    /// Prints a message to the user. Does nothing in JSON mode.
     pub fn say(&self, text: &str) -> io::Result<()> {
         let Screen::Text { terminal, .. } = self else { return Ok(()) };
         let mut out = output::stdout();
@@ -67,7 +67,7 @@ impl Screen {
     }
 }
 
-/// What a person reads.
+/// Renders items as terminal text.
 struct Text<'a> {
     terminal: &'a Terminal,
 }
@@ -119,7 +119,7 @@ impl Text<'_> {
         lines.iter().map(|line| self.terminal.paint(ink, line)).collect()
     }
 
-    /// What can only be pointed at is on no terminal.
+    /// Renders a `look` block. Targets that only highlight something in the web app print nothing.
     fn look(&self, sight: &str, lines: &[String]) -> Vec<String> {
         if lines.is_empty() {
             return Vec::new();

@@ -1,11 +1,10 @@
-//! One answer of the server: a file of the page, in the smallest form that the browser takes.
+//! Serves the static files of the web app, in the smallest encoding that the browser accepts.
 //!
-//! Files keep their names from version to version, so a browser must ask each time (`no-cache`);
-//! the digest in the ETag makes that question cheap. The headers hold the page to itself: nothing
-//! from elsewhere is loaded, and no code runs that did not come from here. WebAssembly is compiled
-//! by the page, which the policy has to allow by name. Other pages may show this one in a frame,
-//! also in one whose sandbox makes it a stranger to its own server; so its files, which hold no
-//! secret, are for everybody.
+//! Files keep their names across versions, so browsers must revalidate (`no-cache`); the digest in
+//! the ETag makes that cheap. The Content-Security-Policy allows only same-origin resources and
+//! code, and must allow WebAssembly compilation explicitly. Other sites may embed the app in a
+//! frame, including a sandboxed one with an opaque origin, so the files, which hold no secrets, are
+//! served to any origin.
 
 use axum::Router;
 use axum::body::Body;
@@ -15,19 +14,19 @@ use axum::routing::get;
 use super::negotiate::{self, Coding};
 use crate::site::{self, File};
 
-/// What a page may load, and from where. The same words as in the page's own meta element; a test
-/// compares them.
+/// The Content-Security-Policy of the web app. A test checks that it equals the app's own `meta`
+/// element.
 pub const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; \
     worker-src 'self'; style-src 'self'; img-src 'self' data:; font-src 'self'; \
     connect-src 'self'; base-uri 'none'; form-action 'none'";
 
-/// Answers GET and HEAD for every path.
+/// Returns the router that serves the static files for GET and HEAD on every path.
 pub fn router() -> Router {
     Router::new().fallback_service(get(answer))
 }
 
 async fn answer(uri: Uri, asked: HeaderMap) -> Response<Body> {
-    // Some programs write the `#` of a link as `%23`: then it arrives here, and is led back.
+    // Some programs encode the `#` of a link as `%23`; redirect to the intended fragment.
     if let Some(hash) = uri.path().strip_prefix("/%23") {
         let moved = Response::builder().status(StatusCode::FOUND);
         return finish(moved.header(header::LOCATION, format!("/#{hash}")), Body::empty());
@@ -77,7 +76,7 @@ fn plain(status: StatusCode, text: &'static str) -> Response<Body> {
     finish(answer, Body::from(text))
 }
 
-/// The headers that every answer has.
+/// Adds the security headers common to all responses, and the body.
 fn finish(answer: axum::http::response::Builder, body: Body) -> Response<Body> {
     answer
         .header(header::CONTENT_SECURITY_POLICY, POLICY)

@@ -1,8 +1,8 @@
 //! Finds a port to listen on.
 //!
-//! A port that was asked for is taken or it is an error. Without a wish it is 7878 or one of the
-//! next ports, so that two labs can run side by side; if all of those are taken, any free one. The
-//! ports of the nodes are theirs.
+//! An explicit port must be free. By default the port is 7878 or one of the next ones, so that two
+//! labs can run side by side, or any free port if all of those are taken. The ports of the nodes
+//! are skipped.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
@@ -13,7 +13,7 @@ use crate::failure::Failure;
 const FIRST_PORT: u16 = 7878;
 const LAST_PORT: u16 = 7897;
 
-/// Listens on the port that is asked for, or else on the first free one that no node has.
+/// Listens on `port`, or by default on the first free port outside the node range `nodes`.
 pub fn open(
     bind: IpAddr,
     port: Option<u16>,
@@ -30,12 +30,13 @@ pub fn open(
     }
 }
 
-/// Where the other machines of the network find a server that listens for them.
+/// Returns the address at which other machines reach a server bound to all interfaces; `None` for a
+/// specific address.
 pub fn for_others(address: SocketAddr) -> Option<SocketAddr> {
     if !address.ip().is_unspecified() {
         return None;
     }
-    // This sends nothing: the system only says from which address it would.
+    // Connecting a UDP socket sends nothing; it only makes the kernel choose a source address.
     let socket = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).ok()?;
     socket.connect((Ipv4Addr::new(192, 0, 2, 1), 9)).ok()?;
     let own = socket.local_addr().ok()?.ip();

@@ -1,13 +1,9 @@
-//! `hashslot serve`: hands the page to a browser; with `--redis`, also a cluster to real clients.
+//! `hashslot serve`: serves the web app and, with `--redis`, a simulated cluster for real clients.
 //!
-//! Without `--redis` nothing is computed here: the browser simulates by itself. With it, one
-//! simulated cluster lives in this process (`redis`), on a port for each node, and the page can
-//! watch it (`http`). Where everything is stands in the first lines of output, for people and for
-//! scripts. It ends with Ctrl-C, or SIGTERM.
-//!
-//! - `answer`, `negotiate`: the page's files; `listen`: its port; `until`: how it ends;
-//! - `ready`: where everything is, for tests;
-//! - `redis/`: the served cluster; `http/`: its page and its interfaces.
+//! Without `--redis` the server only delivers files, and the simulation runs in the browser. With
+//! it, one simulated cluster runs in this process, with a port for each node, and the web app can
+//! watch it. The first lines of output give all addresses, for users and for scripts. The server
+//! stops on Ctrl-C or SIGTERM.
 
 mod answer;
 pub mod http;
@@ -87,7 +83,7 @@ pub struct ServeCommand {
     serve: ServeArgs,
 }
 
-/// Serves the page, with the lesson that is being written if there is one.
+/// Runs `hashslot serve`, with the lesson or directory being edited if one is given.
 pub fn run_command(command: &ServeCommand) -> Result<(), Failure> {
     match &command.lesson {
         Some(lesson) => {
@@ -139,7 +135,7 @@ fn serve(args: &ServeArgs, lesson: Option<&PathBuf>) -> Result<(), Failure> {
     }
 }
 
-/// Serves a cluster and what belongs to it until it is ended.
+/// Serves a simulated cluster and its HTTP interface until the server is stopped.
 fn serve_cluster(
     args: &ServeArgs,
     listener: TcpListener,
@@ -169,7 +165,8 @@ fn serve_cluster(
     let guard = Guard::new(args.allow_host.clone(), secret);
     let router = http::router(control.clone(), guard, page);
     let ended = until::stopped(async {
-        // Only now, for whoever reads this may end the server at once.
+        // Print the addresses only after the signal handlers are installed: a script may stop the
+        // server as soon as it reads them.
         say(&lines).map_err(|failure| io::Error::other(failure.to_string()))?;
         if page == Page::Served && !is_for_tests {
             open_browser(args, url);
@@ -188,7 +185,7 @@ fn serve_cluster(
     }
 }
 
-/// Where everything is.
+/// Returns the startup message, which lists the addresses of the lab and the nodes.
 fn greeting(
     args: &ServeArgs,
     url: &str,
@@ -221,7 +218,7 @@ fn greeting(
         (count, 0) => format!("A cluster of {count} nodes is at {host}, ports {first} to {last}"),
         (count, _) => format!("{count} empty nodes are at {host}, ports {first} to {last}"),
     };
-    // Where redis-cli looks by itself.
+    // Omit `-h` for redis-cli's default host.
     let at = if host == Ipv4Addr::LOCALHOST { String::new() } else { format!(" -h {host}") };
     let follow = if is_cluster { " -c" } else { "" };
     let login = if secret.is_some() { " -a PASSWORD" } else { "" };
@@ -256,7 +253,8 @@ fn open_browser(args: &ServeArgs, url: &str) {
     }
 }
 
-/// The address that a browser on this machine can use: "all addresses" is none.
+/// Replaces an unspecified address, such as 0.0.0.0, with loopback, so that a local browser can use
+/// it.
 fn reachable(address: SocketAddr) -> SocketAddr {
     match address {
         SocketAddr::V4(v4) if v4.ip().is_unspecified() => {

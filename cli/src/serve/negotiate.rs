@@ -1,9 +1,9 @@
-//! Which compressed form of a file a browser takes (RFC 9110, section 12.5.3).
+//! Content negotiation: chooses the compression of a file (RFC 9110, section 12.5.3).
 //!
-//! A browser lists the codings it knows, each with an optional weight; a weight of zero refuses
-//! one. We have two and prefer the smaller; finer weights change nothing.
+//! A browser lists the codings it supports, each with an optional weight; a weight of zero refuses
+//! one. Brotli is preferred over gzip, and other weights are ignored.
 
-/// A form in which a file can be sent.
+/// A content coding in which a file can be sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Coding {
     Brotli,
@@ -12,7 +12,7 @@ pub enum Coding {
 }
 
 impl Coding {
-    /// Its name in the Content-Encoding header; plain has none.
+    /// Returns the value of the Content-Encoding header; `None` for no compression.
     pub fn name(self) -> Option<&'static str> {
         match self {
             Coding::Brotli => Some("br"),
@@ -22,7 +22,7 @@ impl Coding {
     }
 }
 
-/// The smallest form that an Accept-Encoding header allows.
+/// Returns the smallest coding that an Accept-Encoding header allows.
 pub fn choose(accepted: &str) -> Coding {
     let allows = |name| accepted.split(',').any(|item| is_allowed(item, name));
     if allows("br") {

@@ -1,4 +1,4 @@
-//! Where a served cluster is, as a line of JSON for the test that started it.
+//! The `--ready-json` line, which gives a served cluster's addresses to the test that started it.
 
 use std::net::IpAddr;
 use std::path::Path;
@@ -18,7 +18,8 @@ pub fn line(url: &str, host: IpAddr, setup: &Setup, tls: Option<&Path>) -> Strin
     line.to_string()
 }
 
-/// Masters come first, then their replicas in turn, then Sentinels.
+/// Describes the node at index `place`. Masters come first, then their replicas round-robin, then
+/// Sentinels.
 fn node(place: u16, setup: &Setup) -> Value {
     let port = setup.first_port + place;
     match setup.masters {

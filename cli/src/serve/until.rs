@@ -1,4 +1,4 @@
-//! Serving until it is ended: by Ctrl-C, or as service managers do it, by SIGTERM.
+//! Server shutdown on Ctrl-C or SIGTERM.
 
 use std::future::Future;
 use std::io;
@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use crate::failure::Failure;
 
-/// Runs until the work or the process is ended.
+/// Runs `work` until it completes or a shutdown signal arrives.
 pub fn stopped(work: impl Future<Output = io::Result<()>>) -> Result<(), Failure> {
     block_on(async {
-        // The end is listened for before the work begins.
+        // Poll the signal branch first, so that the handlers are installed before the work begins.
         tokio::select! {
             biased;
             ended = told() => ended,
@@ -20,14 +20,14 @@ pub fn stopped(work: impl Future<Output = io::Result<()>>) -> Result<(), Failure
     .map_err(failed)
 }
 
-/// Runs something to its end.
+/// Runs a future to completion on a new single-threaded runtime.
 pub fn block_on<T>(work: impl Future<Output = T>) -> Result<T, Failure> {
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(failed)?;
     Ok(runtime.block_on(work))
 }
 
-/// Ends when the program has ended that is the parent of this one now.
+/// Returns a future that completes when the current parent process has exited.
 #[cfg(unix)]
 pub fn orphaned() -> impl Future<Output = ()> {
     const LOOKED_EVERY: Duration = Duration::from_millis(200);
@@ -39,7 +39,7 @@ pub fn orphaned() -> impl Future<Output = ()> {
     }
 }
 
-/// Nothing tells this here: whoever starts the program must end it.
+/// Never completes: this platform cannot detect that the parent has exited.
 #[cfg(not(unix))]
 pub fn orphaned() -> impl Future<Output = ()> {
     std::future::pending()

@@ -1,8 +1,8 @@
-//! `hashslot serve LESSON.md`: the page opens the lesson that its author is writing, and again
-//! whenever the file is saved. The same with a folder, which also gets a course page.
+//! Live preview for `hashslot serve LESSON.md`: the web app opens the lesson being edited, and
+//! reloads it whenever it is saved. A directory works the same way, and also gets a course page.
 //!
-//! The page asks for `written.json` once a second and compares; so any editor will do, however it
-//! saves, and nothing has to watch the files. Only a page of ours gets them (`http::Guard`).
+//! The web app polls `written.json` once a second, so any editor works and no file watcher is
+//! needed. The Host and Origin checks keep other sites from reading the lessons.
 
 use std::fs;
 use std::path::Path;
@@ -22,22 +22,23 @@ use crate::course::{Course, Folder, Text, address, outline};
 use crate::failure::Failure;
 use crate::site;
 
-/// What is being written.
+/// The lesson or directory being previewed.
 struct Desk {
     folder: Folder,
-    /// The lesson that was named; of a folder, the first one is shown first.
+    /// The file name of the previewed lesson; `None` for a directory, which starts with its first
+    /// lesson.
     lesson: Option<String>,
     guard: Guard,
 }
 
-/// Which lesson the page wants, as its address says; without one, it gets the first.
+/// The query of `written.json`: the URL name of the requested lesson, or empty for the default one.
 #[derive(Deserialize)]
 struct Wish {
     #[serde(default)]
     file: String,
 }
 
-/// The page, and the lessons beside it, which the guard lets nobody else read.
+/// Builds the router for the web app and the previewed lessons, which `guard` protects.
 pub fn router(path: &Path, guard: Guard) -> Router {
     let desk = match path.is_dir() {
         true => Desk { folder: Folder::new(path), lesson: None, guard },
@@ -54,7 +55,7 @@ pub fn router(path: &Path, guard: Guard) -> Router {
     router.with_state(Arc::new(desk)).fallback_service(answer::router())
 }
 
-/// Refuses what will never be a lesson, before the page is opened.
+/// Fails if `path` is unreadable or is a directory without lessons, before the browser is opened.
 pub fn check(path: &Path) -> Result<(), Failure> {
     let shown = path.display();
     match fs::metadata(path) {
@@ -71,10 +72,11 @@ pub fn check(path: &Path) -> Result<(), Failure> {
     }
 }
 
-/// What a browser is to ask for again each time.
+/// The header that disables caching.
 const FRESH: [(header::HeaderName, &str); 1] = [(header::CACHE_CONTROL, "no-store")];
 
-/// `worlds.json`. A folder adds its outline, for the requests that may read its lessons.
+/// Serves `worlds.json`. For a directory, it includes the course outline if the request passes the
+/// guard.
 async fn offer(State(desk): State<Arc<Desk>>, headers: HeaderMap) -> Response {
     let mut offer = json!({ "served": false, "written": true });
     if desk.lesson.is_none() && desk.guard.allow(&headers).is_ok() {
@@ -118,7 +120,7 @@ impl Desk {
         self.folder.files().iter().filter_map(|file| self.folder.read(file).ok()).collect()
     }
 
-    /// The file that is shown to who wishes for this address.
+    /// Returns the file whose URL name is `wish`, or else the default lesson.
     fn file(&self, wish: &str) -> String {
         let files = self.folder.files();
         let wished = files.iter().find(|file| address(file) == wish);

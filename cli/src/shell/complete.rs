@@ -1,4 +1,4 @@
-//! Completion and hints at the prompt, from the same rows that the parsers read.
+//! Tab completion and usage hints for the shell, from the same tables that the parsers use.
 
 use std::borrow::Cow;
 
@@ -13,7 +13,7 @@ use rustyline::{Context, Helper};
 
 use super::words::{self, WORDS};
 
-/// Knows what may be typed next.
+/// The rustyline helper that provides completion and hints.
 pub struct Assistant {
     colour: Colour,
     ports: Vec<u16>,
@@ -21,7 +21,7 @@ pub struct Assistant {
     files: FilenameCompleter,
 }
 
-/// How the line goes on; shown, never typed.
+/// A usage hint for the rest of the line. It is displayed but never inserted.
 pub struct Usage(String);
 
 impl Hint for Usage {
@@ -34,19 +34,19 @@ impl Hint for Usage {
     }
 }
 
-/// What a line is so far.
+/// The kind of line being typed, judging by its complete words.
 enum Begun<'a> {
-    /// Nothing but perhaps part of its first word.
+    /// No complete word yet.
     Nothing,
-    /// A client's prompt, and the words of its command that are complete.
+    /// A client prompt, followed by these complete arguments.
     Command(Vec<&'a str>),
-    /// A verb, or `$` alone.
+    /// A script verb, or `None` for `$` alone or an unknown word.
     Verb(Option<&'static Verb>),
     Word(&'a str),
 }
 
 impl<'a> Begun<'a> {
-    /// Of the words before the one that is being typed.
+    /// Classifies the text before the word being typed.
     fn of(before: &'a str) -> Begun<'a> {
         let mut words = before.split_whitespace();
         match words.next() {
@@ -65,13 +65,13 @@ impl Assistant {
         Assistant { colour, ports: Vec::new(), clients: Vec::new(), files }
     }
 
-    /// Takes in which nodes and clients there are now.
+    /// Updates the node ports and client names offered for completion.
     pub fn learn(&mut self, ports: Vec<u16>, clients: Vec<String>) {
         self.ports = ports;
         self.clients = clients;
     }
 
-    /// All words that may stand after `before`.
+    /// Returns all words that may follow `before`.
     fn candidates(&self, before: &str) -> Vec<String> {
         let owned = |name: &str| name.to_owned();
         let verbs = || VERBS.iter().map(|verb| owned(verb.name));
@@ -124,7 +124,8 @@ impl Hinter for Assistant {
     }
 }
 
-/// How a line goes on whose last word is a verb, a word or a command.
+/// Returns the rest of the usage for a line that ends in a verb, a shell built-in or a Redis
+/// command.
 fn usage_after(before: &str) -> Option<String> {
     let words: Vec<&str> = before.split_whitespace().collect();
     let name = match words.as_slice() {

@@ -1,4 +1,4 @@
-//! Help at the prompt: all verbs and words, or one of them, or a Redis command.
+//! The shell's `help`: an overview, or help for one verb, built-in or Redis command.
 
 use hashslot_core::view::typing;
 use hashslot_core::world::step::VERBS;
@@ -6,7 +6,7 @@ use hashslot_core::world::step::VERBS;
 use super::sitting::Reply;
 use super::words::WORDS;
 
-/// Usages longer than this push what they mean to the next line.
+/// The width of the usage column. A longer usage moves its description to the next line.
 const USAGE_WIDTH: usize = 34;
 
 pub fn help(name: &str) -> Reply {

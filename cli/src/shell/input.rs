@@ -1,6 +1,6 @@
-//! Where the shell's lines come from: a person at a terminal, or a file or pipe.
+//! Shell input: from a terminal with line editing, or from a file or pipe.
 //!
-//! Lines from a pipe are printed behind their prompts, so that the output reads as a transcript.
+//! Lines from a pipe are echoed after their prompts, so that the output reads as a transcript.
 
 use std::collections::VecDeque;
 use std::io::{self, BufRead, Read as _, Write};
@@ -23,20 +23,20 @@ pub enum Input {
     Pipe(Pipe),
 }
 
-/// A file or another program at standard input.
+/// Non-interactive standard input.
 #[derive(Default)]
 pub struct Pipe {
-    /// Lines that were read, but not given out.
+    /// Lines that have been read but not yet returned.
     ready: VecDeque<String>,
-    /// How many lines were read.
+    /// The number of lines read.
     read: usize,
-    /// How many lines were wrong.
+    /// The number of lines that failed.
     wrong: usize,
 }
 
 pub enum Read {
     Line(String),
-    /// The person took their line back.
+    /// The user cancelled the line with Ctrl-C.
     Nothing,
     End,
 }
@@ -64,7 +64,7 @@ impl Input {
         }
     }
 
-    /// Takes note of what a line gave.
+    /// Records the result of a line, counting failures of piped input.
     pub fn note(&mut self, reply: &Reply) {
         match self {
             Input::Pipe(pipe) if reply.then == Then::Mend => pipe.wrong += 1,
@@ -72,7 +72,7 @@ impl Input {
         }
     }
 
-    /// After the last line.
+    /// Finishes the input. Fails if any piped line failed.
     pub fn end(self) -> Result<(), Failure> {
         match self {
             Input::Pipe(Pipe { wrong, .. }) if wrong > 0 => {
@@ -90,7 +90,7 @@ fn read_terminal(editor: &mut LineEditor, sitting: &Sitting) -> Result<Read, Fai
     }
     match editor.readline(&sitting.prompt()) {
         Ok(line) => {
-            // A history that is full, or the same line again, is nobody's concern.
+            // A full history or a duplicate line is not an error.
             let _ = editor.add_history_entry(line.as_str());
             Ok(Read::Line(line))
         }
@@ -115,8 +115,9 @@ impl Pipe {
         Ok(Read::Line(line.to_owned()))
     }
 
-    /// Reads a line, so that a program may wait for its answer; several if they do not end with
-    /// `\n`, and all of a text in UTF-16, whose lines cannot be told apart before it is read.
+    /// Reads up to the next `\n`, so that a driving program can wait for each reply. That may hold
+    /// several lines with other line endings. UTF-16 input is read whole, since its lines cannot be
+    /// split before decoding.
     fn fill(&mut self) -> Result<(), Failure> {
         let unreadable = |why: String| Failure::new(format!("the input cannot be read: {why}"));
         let mut bytes = Vec::new();

@@ -1,8 +1,7 @@
-//! `hashslot shell`: a prompt on a simulated cluster.
+//! `hashslot shell`: a REPL on a simulated cluster.
 //!
-//! A line is what it is in a lesson: `7000> GET k`, `> GET k`, `$ kill 7001`; the `$ ` may be left
-//! out. Beside the verbs there are a few words for the past and for files (`words`). `sitting` does
-//! a line, `input` reads it, `complete` helps to type it.
+//! Lines have the same syntax as in a lesson: `7000> GET k`, `> GET k`, `$ kill 7001`; the `$ ` is
+//! optional. Besides the verbs, there are built-ins for time travel, branches and files.
 
 mod complete;
 mod help;
@@ -49,7 +48,7 @@ Exit codes:
   1  a line from a file or pipe was wrong, or a file could not be read
   2  the command line could not be understood";
 
-/// As many nodes as one cluster may have.
+/// Maximum number of nodes in the cluster.
 const NODES_MAX: u32 = 1000;
 const NODE_TIMEOUT: Span = Span::from_secs(5);
 
@@ -138,7 +137,8 @@ fn setup(args: &ShellArgs) -> Result<Setup, Failure> {
     Ok(setup)
 }
 
-/// Reads a saved run and plays it; says what is to be told of it, or what to do.
+/// Loads and replays a saved run. Returns the session and a note if its ending is missing or
+/// differs.
 fn load(path: &Path) -> Result<(Session, Option<String>), String> {
     let shown = path.display();
     let bytes = fs::read(path).map_err(|error| {

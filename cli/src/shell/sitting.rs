@@ -1,4 +1,4 @@
-//! A sitting: a session, and what one line of the shell does to it.
+//! The REPL state, and the evaluation of one shell line.
 
 use hashslot_core::lab::perform;
 use hashslot_core::node;
@@ -15,7 +15,7 @@ pub struct Sitting {
     pub session: Session,
 }
 
-/// What a line gave.
+/// The output of a shell line, and what the REPL does next.
 pub struct Reply {
     pub lines: Vec<String>,
     pub then: Then,
@@ -24,7 +24,7 @@ pub struct Reply {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Then {
     GoOn,
-    /// The line was wrong and nothing was done.
+    /// The line was invalid and had no effect.
     Mend,
     Leave,
 }
@@ -44,7 +44,7 @@ impl Sitting {
         Sitting { session }
     }
 
-    /// Does a line; blank lines and those that begin with `#` do nothing.
+    /// Evaluates a line. Blank lines and lines that start with `#` are ignored.
     pub fn do_line(&mut self, line: &str) -> Reply {
         let line = line.trim();
         if line.is_empty() || line.starts_with('#') {
@@ -74,13 +74,14 @@ impl Sitting {
         Reply::of(lines)
     }
 
-    /// The news from a position of the trace on, as lines.
+    /// Formats the notable events from trace position `from` on.
     pub fn news_since(&self, from: usize) -> Vec<String> {
         let told = news::since(&self.session, from);
         told.iter().map(|told| format!("  {}", harmless(&news::line(told)))).collect()
     }
 
-    /// `+6.310 s > `, with the branch if it is not the first, and the end if it lies ahead.
+    /// Returns the prompt, such as `+6.310 s > `. It also shows the branch, unless it is the first,
+    /// and the end time after a rewind.
     pub fn prompt(&self) -> String {
         let mut text = news::clock(self.session.world().elapsed());
         if !self.session.is_at_end() {
@@ -93,12 +94,12 @@ impl Sitting {
         text + " > "
     }
 
-    /// The ports of all nodes, dead ones too.
+    /// Returns the ports of all nodes, including dead ones.
     pub fn ports(&self) -> Vec<u16> {
         self.session.world().servers().map(|(_, port, _)| port.number()).collect()
     }
 
-    /// The names of the clients that were made by `$ client`.
+    /// Returns the names of the clients created with `$ client`.
     pub fn clients(&self) -> Vec<String> {
         let clients = self.session.world().clients().iter();
         clients
@@ -110,7 +111,7 @@ impl Sitting {
     }
 }
 
-/// A line that could not be read, with the place marked.
+/// Formats a parse error, with carets under the offending text.
 fn wrong_line(line: &str, first: &str, mut error: TextError) -> Reply {
     let is_verb = VERBS.iter().any(|verb| verb.name == first);
     if !is_verb && !Line::has_prompt(line) {

@@ -1,4 +1,4 @@
-//! The shell's own words: for the past, for branches and for files. One row each.
+//! The shell's built-in commands: time travel, branches and files.
 
 use std::path::Path;
 
@@ -9,7 +9,7 @@ use super::sitting::{Reply, Sitting, Then};
 use crate::file;
 use crate::news;
 
-/// A word that is no step: it changes what is looked at, not what happens.
+/// A shell built-in. Unlike a step, it is not recorded in the script.
 pub struct Word {
     pub name: &'static str,
     pub usage: &'static str,
@@ -17,7 +17,7 @@ pub struct Word {
     pub run: fn(&mut Sitting, &str) -> Reply,
 }
 
-/// All of them, in the order of the help.
+/// All built-ins, in the order in which `help` lists them.
 #[rustfmt::skip]
 pub const WORDS: &[Word] = &[
     Word { name: "back", usage: "back SPAN", about: "goes back in time", run: back },

@@ -1,4 +1,5 @@
-//! `hashslot sweep SETTING VALUE...`: a failure in many clusters, for each value of a setting.
+//! `hashslot sweep SETTING VALUE...`: measures a failure across many seeds for each value of a
+//! setting.
 
 mod table;
 
@@ -70,7 +71,7 @@ pub struct SweepArgs {
     csv: Option<PathBuf>,
 }
 
-/// What was measured for a value.
+/// The measurements for one value of the setting.
 #[derive(Serialize)]
 struct Row<'a> {
     setting: &'a str,

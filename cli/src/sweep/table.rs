@@ -1,13 +1,13 @@
-//! The figures of a sweep, for people: a block for each quantity, and a line for each value.
+//! The text report of a sweep: a block for each quantity, with a line for each value.
 
 use hashslot_core::study::{QUANTITIES, Quantity, Series, histogram};
 
 use crate::terminal::harmless;
 
 const BARS: usize = 24;
-/// The width of the column with the medians.
+/// The minimum width of the column of medians.
 const ROOM_LEAST: usize = 24;
-/// From empty to full.
+/// The glyphs of a histogram bar, from empty to full.
 const SIGNS: [char; 9] = [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
 pub fn table(setting: &str, all: &[Series]) -> String {

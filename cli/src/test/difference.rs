@@ -1,20 +1,21 @@
-//! What an update changed: the lines that went and the lines that came, in order.
+//! A line diff, which shows what `--update` changed.
 //!
-//! Both texts are long and nearly equal, so what they share at both ends is set aside; between, the
-//! longest common run of lines is kept (the table is small, for few lines differ).
+//! The texts are long and nearly equal, so their common prefix and suffix are skipped. The rest is
+//! diffed by longest common subsequence, whose table is small because few lines differ.
 
 use serde::Serialize;
 
-/// One line that went or came.
+/// A removed or added line.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Change {
-    /// The line in the old file if it went, in the new file if it came; from 1.
+    /// The one-based line number: in the old file if removed, in the new file if added.
     pub line: usize,
     pub way: Way,
     pub text: String,
 }
 
-/// Beyond this many pairs of lines all old ones are said to go, and all new ones to come.
+/// Maximum size of the LCS table. Beyond it, all old lines count as removed and all new ones as
+/// added.
 const TABLE_MAX: usize = 4 << 20;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -25,7 +26,7 @@ pub enum Way {
 }
 
 impl Change {
-    /// The lines that make one text of the other.
+    /// Returns the line changes that turn `old` into `new`.
     pub fn between(old: &str, new: &str) -> Vec<Change> {
         let (old, new): (Vec<&str>, Vec<&str>) = (old.lines().collect(), new.lines().collect());
         let head = old.iter().zip(&new).take_while(|(one, other)| one == other).count();
@@ -40,7 +41,7 @@ impl Change {
     }
 }
 
-/// As [`Change::between`], for lines after `head` that are equal.
+/// Diffs the differing middle part of two texts. `head` is the length of their common prefix.
 fn middle(old: &[&str], new: &[&str], head: usize) -> Vec<Change> {
     let common = common_lengths(old, new);
     let (mut one, mut other) = (0, 0);
@@ -65,7 +66,7 @@ fn middle(old: &[&str], new: &[&str], head: usize) -> Vec<Change> {
     changes
 }
 
-/// How many lines the rests of both texts share, from every pair of lines on.
+/// Builds the table of longest common subsequence lengths for every pair of suffixes.
 fn common_lengths(old: &[&str], new: &[&str]) -> Vec<Vec<u32>> {
     let mut common = vec![vec![0; new.len() + 1]; old.len() + 1];
     for one in (0..old.len()).rev() {

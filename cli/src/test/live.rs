@@ -1,4 +1,4 @@
-//! A lesson on real nodes, for its test.
+//! Tests a lesson on real nodes.
 
 use std::sync::Arc;
 
@@ -6,7 +6,8 @@ use hashslot_core::lesson::{Finding, Lesson};
 
 use crate::failure::Failure;
 
-/// Plays a lesson on nodes of its own, on the target of this name; all that differs.
+/// Starts real nodes on the named target, runs a lesson on them, and returns the deviations from
+/// its expected output.
 #[cfg(unix)]
 pub fn play_on(
     target: &str,
@@ -40,7 +41,7 @@ pub fn play_on(
     Ok(play(Arc::clone(lesson), &mut cluster, |_, _, _| {}))
 }
 
-/// Real nodes are driven by signals, which only Unix has.
+/// Always fails: real nodes are controlled with Unix signals.
 #[cfg(not(unix))]
 pub fn play_on(
     _: &str,

@@ -1,9 +1,9 @@
 //! `hashslot test`: lessons as tests.
 //!
-//! Every step of a lesson is played and its output compared, every prediction must have its one
-//! right option, every counter-run must come true. With `--update` the expected output is rewritten
-//! from the run. Results go to standard output, mistakes to standard error. `--on processes` or
-//! `docker` plays them on real nodes instead, without what only the simulator can do.
+//! Every step of a lesson is run and its output compared, every prediction must have exactly one
+//! right option, and every counter-run must come true. `--update` rewrites the expected output from
+//! the run. Results go to standard output, diagnostics to standard error. `--on processes` or
+//! `docker` runs lessons on real nodes instead, skipping what only the simulator can do.
 
 mod difference;
 mod live;
@@ -31,7 +31,7 @@ use crate::terminal::harmless;
 use difference::Change;
 use report::{Form, Outcome, Report};
 
-/// A search tries at most so many runs for each goal.
+/// Maximum number of runs that `--search` tries for each goal.
 const TRIES_MAX: usize = 20_000;
 
 const EXAMPLES: &str = "\
@@ -113,7 +113,7 @@ enum On {
 }
 
 impl On {
-    /// The word for it, if its nodes are real.
+    /// Returns the name of the real target; `None` for the simulator.
     fn real(self) -> Option<&'static str> {
         match self {
             On::Simulator => None,
@@ -160,8 +160,8 @@ pub fn run(args: &TestArgs) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Says which lesson of a folder needs one that is not there. Each works alone, but no course is
-/// made of them.
+/// Prints a note if a lesson in a directory has an unmet prerequisite. Each lesson still works
+/// alone, but they do not form a course.
 fn check_needs(path: &Path) {
     let folder = Folder::new(path);
     let texts: Result<Vec<Text>, String> =
@@ -188,7 +188,7 @@ fn find(args: &TestArgs) -> Result<Vec<Found>, Failure> {
     }
 }
 
-/// Reads a lesson, which plays with the rules of another server than its own if one is named.
+/// Parses a lesson, overriding its server profile if `profile` is given.
 fn read(found: &Found, profile: Option<Version>) -> Result<Arc<Lesson>, Vec<Diagnostic>> {
     let mut lesson = Lesson::parse_bytes(&found.name, &found.bytes)?;
     lesson.front.version = profile.unwrap_or(lesson.front.version);
@@ -196,7 +196,7 @@ fn read(found: &Found, profile: Option<Version>) -> Result<Arc<Lesson>, Vec<Diag
     Ok(Arc::new(lesson))
 }
 
-/// Reads a lesson and plays it as its test.
+/// Parses a lesson and tests it on the chosen target.
 fn check(found: &Found, args: &TestArgs) -> Result<Outcome, Failure> {
     let lesson = match read(found, args.profile) {
         Err(mistakes) => return Ok(Outcome::Broken(mistakes)),
@@ -217,7 +217,7 @@ fn check(found: &Found, args: &TestArgs) -> Result<Outcome, Failure> {
     })
 }
 
-/// Reads a lesson and plays it with the seeds that were asked for.
+/// Parses a lesson and tests it with the seeds from `--seed` or `--seeds`.
 fn with_seeds(found: &Found, args: &TestArgs) -> Outcome {
     let lesson = match read(found, args.profile) {
         Err(mistakes) => return Outcome::Broken(mistakes),
@@ -230,7 +230,7 @@ fn with_seeds(found: &Found, args: &TestArgs) -> Outcome {
     seeds::play(&lesson, &seeds, args.strict)
 }
 
-/// Reads a lesson, plays it as its test, and looks for cheaper solutions of its goals.
+/// Parses and tests a lesson, and searches for cheaper solutions to its goals.
 fn with_search(found: &Found, args: &TestArgs) -> Outcome {
     let lesson = match read(found, args.profile) {
         Err(mistakes) => return Outcome::Broken(mistakes),
@@ -241,7 +241,7 @@ fn with_search(found: &Found, args: &TestArgs) -> Outcome {
     Outcome::of(&lesson, &[player.findings(), &cheaper].concat(), args.strict)
 }
 
-/// Plays a lesson and writes what it printed into its file, in the encoding that this has.
+/// Runs a lesson and rewrites the expected output in its file, keeping the file's encoding.
 fn rewrite(found: &Found, path: &Path, codes: ErrorCodes) -> Result<Outcome, Failure> {
     let document = match Document::read(&found.bytes) {
         Ok(document) => document,
@@ -260,7 +260,7 @@ fn rewrite(found: &Found, path: &Path, codes: ErrorCodes) -> Result<Outcome, Fai
         return Ok(Outcome::of_test(&player, true));
     }
     let unchanged = |why: &str| Failure::new(format!("{} was not changed: {why}", path.display()));
-    // Only a file that is a lesson again may take the place of one.
+    // Replace the file only if the new text still parses as a lesson.
     let updated = Lesson::parse(&found.name, &new).map_err(|mistakes| {
         let first = mistakes.first().map_or("", |mistake| &mistake.message);
         unchanged(&format!("a lesson cannot contain its new output ({first}); write it by hand"))

@@ -1,6 +1,6 @@
-//! What a test says: one line for each lesson, its mistakes, and a line at the end.
+//! The output of `hashslot test`: one line per lesson, its diagnostics, and a summary.
 //!
-//! While many lessons are tested a person sees, on standard error, which one it is.
+//! The progress line on standard error shows which lesson is running.
 
 use std::io::Write;
 
@@ -14,15 +14,15 @@ use crate::failure::Failure;
 use crate::terminal::{Ink, Terminal, harmless};
 use crate::{errln, output};
 
-/// How one lesson did.
+/// The result of testing one lesson.
 pub enum Outcome {
-    /// With the differences that only a strict test refuses.
+    /// The lesson passed. Holds the wording differences that only `--strict` rejects.
     Passed(Vec<Diagnostic>),
     /// The run differs from the lesson.
     Failed(Vec<Diagnostic>),
-    /// The lesson cannot be read.
+    /// The lesson does not parse.
     Broken(Vec<Diagnostic>),
-    /// The file was rewritten; what is left is for the author.
+    /// The file was rewritten. `left` holds the errors that the author must fix by hand.
     Updated { changes: Vec<Change>, left: Vec<Diagnostic> },
 }
 
@@ -36,14 +36,14 @@ pub struct Report {
     form: Form,
     out: Terminal,
     err: Terminal,
-    /// How many lessons there are, were begun, are right and were rewritten.
+    /// The total number of lessons; the next fields count those started, passed and rewritten.
     all: usize,
     begun: usize,
     passed: usize,
     updated: usize,
 }
 
-/// A line of JSON.
+/// One line of JSON output.
 #[derive(Serialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 enum Row<'a> {
@@ -122,7 +122,7 @@ impl Report {
         Report { form, out, err, all, begun: 0, passed: 0, updated: 0 }
     }
 
-    /// Shows a person which lesson is being played.
+    /// Shows the current lesson on the progress line.
     pub fn begin(&mut self, name: &str) {
         self.begun += 1;
         crate::progress::set(format!("{}/{} {name}", self.begun, self.all));
@@ -166,7 +166,7 @@ impl Report {
         Ok(())
     }
 
-    /// The sum, and the failure if not all lessons are right.
+    /// Prints the summary. Fails if any lesson failed.
     pub fn end(self) -> Result<(), Failure> {
         let failed = self.all - self.passed;
         match self.form {

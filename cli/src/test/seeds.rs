@@ -1,4 +1,4 @@
-//! A lesson under other seeds than its own: what chance decides must not make it wrong.
+//! Tests a lesson with other seeds, to check that it does not depend on randomness.
 
 use std::sync::Arc;
 
@@ -8,15 +8,15 @@ use hashslot_core::lesson::Lesson;
 use super::report::Outcome;
 use crate::parallel;
 
-/// The lesson's own seed and so many others, the smallest first.
+/// Returns the lesson's own seed, followed by the `count` smallest other seeds.
 pub fn own_and_others(lesson: &Lesson, count: u64) -> Vec<u64> {
     let own = lesson.front.cluster.seed;
     let others = (0..).filter(|&seed| seed != own).take(count as usize);
     std::iter::once(own).chain(others).collect()
 }
 
-/// Plays a lesson with each of the seeds, as many at once as there are processors. What differs
-/// under the first of them that fails; the message says which seeds fail.
+/// Tests a lesson with each seed, in parallel. On failure, returns the errors of the lowest failing
+/// seed and lists all failing seeds.
 pub fn play(lesson: &Arc<Lesson>, seeds: &[u64], is_strict: bool) -> Outcome {
     let play =
         |&seed: &u64| (seed, Outcome::of_test(&Player::test_with_seed(lesson, seed), is_strict));

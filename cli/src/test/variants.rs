@@ -1,12 +1,12 @@
-//! A lesson with the words of each of its variants: what holds for one must hold for all.
+//! Tests every variant of a lesson.
 
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Diagnostic, Lesson};
 
 use super::report::Outcome;
 
-/// Plays all variants but the first, which is the lesson as written; what is wrong in the first of
-/// them that fails.
+/// Tests all variants except the first, which is the lesson as written. Returns the outcome of the
+/// first that fails.
 pub fn check(lesson: &Lesson, is_strict: bool) -> Option<Outcome> {
     let failed = (1..lesson.variant_count()).find_map(|row| {
         let mut found = found(lesson, row, is_strict);

@@ -1,5 +1,5 @@
-//! `hashslot variant LESSON --student NAME`: the lesson as this student gets it, so that neighbours
-//! have other answers.
+//! `hashslot variant LESSON --student NAME`: generates a variant of a lesson for each student, so
+//! that neighbours have different answers.
 
 mod roster;
 
@@ -100,7 +100,7 @@ pub fn run(args: &VariantArgs) -> Result<(), Failure> {
     Ok(())
 }
 
-/// A lesson with the pictures that lie beside it.
+/// Parses a lesson, embedding the pictures next to its file.
 fn read(name: &OsStr) -> Result<Lesson, Failure> {
     let found = lessons::find(name)?;
     let beside = found.path.as_deref().and_then(|path| {
@@ -116,7 +116,7 @@ fn read(name: &OsStr) -> Result<Lesson, Failure> {
     })
 }
 
-/// All students, each with a name of their own.
+/// Collects the students from `--student` and `--students`, with unique names.
 fn students(args: &VariantArgs) -> Result<Vec<Student>, Failure> {
     let mut listed = Vec::new();
     if let Some(path) = &args.students {
@@ -142,7 +142,7 @@ fn path_of(folder: &Path, name: &str) -> Result<PathBuf, Failure> {
     })
 }
 
-/// Writes a new file. What has its name already stays.
+/// Writes `folder/name.md`. Fails if the file already exists.
 pub fn write(folder: &Path, name: &str, text: &str) -> Result<PathBuf, Failure> {
     let path = path_of(folder, name)?;
     fs::create_dir_all(folder).map_err(|error| {
@@ -152,13 +152,13 @@ pub fn write(folder: &Path, name: &str, text: &str) -> Result<PathBuf, Failure> 
     Ok(path)
 }
 
-/// On every system that a class may have.
+/// Whether `name` is safe as a file name on Linux, macOS and Windows.
 fn is_file_name(name: &str) -> bool {
     let is_bad = |c: char| c.is_control() || "/\\:*?\"<>|".contains(c);
     !name.contains(is_bad) && !name.starts_with('.') && name.len() <= 200
 }
 
-/// The address of a page, without what it shows.
+/// Returns a lab URL without its fragment. Fails unless it is an absolute HTTP or HTTPS URL.
 pub fn page_of(address: &str) -> Result<&str, Failure> {
     let page = address.split('#').next().unwrap_or_default();
     match page.starts_with("https://") || page.starts_with("http://") {
@@ -170,7 +170,7 @@ pub fn page_of(address: &str) -> Result<&str, Failure> {
     }
 }
 
-/// What stands behind the `#` of a link to a lesson at its beginning.
+/// Returns the URL fragment of a link that opens the lesson at its start.
 pub fn link(file: &str, source: String) -> Result<String, Failure> {
     let file = Path::new(file).file_name().unwrap_or_default().to_string_lossy();
     link_to(&file, &source).map_err(Failure::new)

@@ -8,7 +8,8 @@ use unicode_normalization::UnicodeNormalization;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Student {
-    /// In NFC. Unique within a class in any letter case, after [`make_unique`].
+    /// The name, in Unicode NFC. After [`make_unique`], it is unique within the class, ignoring
+    /// case.
     pub name: String,
     pub id: String,
     pub email: String,
@@ -23,7 +24,7 @@ enum Column {
     Email,
 }
 
-/// Headers, in lower case and without anything but letters and digits.
+/// The recognized header names of each column, in lower case and with letters and digits only.
 const HEADERS: [(Column, &[&str]); 5] = [
     (Column::Name, &["name", "fullname", "student", "studentname", "students", "姓名"]),
     (Column::First, &["firstname", "givenname", "forename", "vorname", "prénom", "nombre"]),
@@ -45,7 +46,7 @@ fn normalized(text: &str) -> String {
     visible.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// The students in the order of the file. The error says what to change.
+/// Parses a class list, keeping the order of the file. The error says what to change.
 pub fn read(text: &str) -> Result<Vec<Student>, String> {
     // A list that was copied from a chat may have the fences of a code block.
     let unfenced = |line| if str::starts_with(line, "```") { "\n" } else { line };
@@ -79,7 +80,7 @@ fn header(line: &str, separator: u8) -> Vec<Option<Column>> {
     records(line, separator).next().unwrap_or_default().iter().map(column).collect()
 }
 
-/// `before` lines of the file precede `text`.
+/// Parses the rows of a table. `before` is the number of file lines that precede `text`.
 fn table(
     text: &str,
     separator: u8,
@@ -127,7 +128,7 @@ fn table(
     Ok(students)
 }
 
-/// A line of a list without a header.
+/// Parses one line of a list without a header. Fails if it looks like a table row.
 fn listed(line: &str, number: usize) -> Result<Student, String> {
     let line = line.trim_end_matches([',', ';']);
     let unquoted = line.strip_prefix('"').and_then(|it| it.strip_suffix('"'));
@@ -144,8 +145,8 @@ fn listed(line: &str, number: usize) -> Result<Student, String> {
     }
 }
 
-/// Tells apart students of one name: by id, by e-mail address, or else by a number. Letter case
-/// does not count, because many file systems ignore it.
+/// Disambiguates students with the same name by appending their ID, e-mail address or a number.
+/// Case is ignored, because many file systems ignore it.
 pub fn make_unique(students: &mut [Student]) {
     let mut counts: HashMap<String, usize> = HashMap::new();
     students.iter().for_each(|it| *counts.entry(it.name.to_lowercase()).or_default() += 1);

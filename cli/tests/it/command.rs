@@ -1,4 +1,4 @@
-//! The binary as a person meets it: what it prints, and the code that it ends with.
+//! End-to-end tests of the binary's output and exit codes.
 
 use std::process::{Command, Output};
 

@@ -1,4 +1,4 @@
-//! Tests of the program that need nothing else. Cargo builds the program for them.
+//! Integration tests that need only the CLI binary, which Cargo builds for them.
 
 mod command;
 mod serve;

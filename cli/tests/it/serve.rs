@@ -1,5 +1,5 @@
-//! The server as a browser meets it: types, compressed forms, and headers that hold the page to
-//! itself. Spoken over a bare socket, so that what is checked is what is sent.
+//! Tests of the static file server: content types, compression and security headers. They use a raw
+//! socket, so that they check exactly what is sent.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
@@ -11,7 +11,7 @@ struct Server {
 }
 
 impl Server {
-    /// A server on a free port, or `None` if this binary carries no page.
+    /// Starts a server on a free port. Returns `None` if the binary has no embedded web app.
     fn start() -> Option<Server> {
         Server::start_with(&[])
     }
@@ -35,7 +35,7 @@ impl Server {
         Some(Server { process, address })
     }
 
-    /// The answer to one request: status and headers as text, and the body.
+    /// Sends a GET request. Returns the status line and headers as text, and the body.
     fn get(&self, path: &str, headers: &str) -> (String, Vec<u8>) {
         let mut stream = TcpStream::connect(&self.address).expect("the server listens");
         let request =
@@ -50,7 +50,7 @@ impl Server {
 
 impl Drop for Server {
     fn drop(&mut self) {
-        // It may be gone already.
+        // The process may have exited already.
         let _ = self.process.kill();
         let _ = self.process.wait();
     }

@@ -1,7 +1,6 @@
-//! The reports as one page that needs nothing else.
+//! Renders comparison reports as a self-contained HTML page.
 //!
-//! Everything that comes from a lesson or from a server is escaped on its way in: a key may be
-//! called `<script>`.
+//! All text from a lesson or a server is escaped: a key may be named `<script>`.
 
 use std::fmt::Write;
 
@@ -19,7 +18,7 @@ pre { white-space: pre-wrap; overflow-wrap: anywhere; margin: 0; }
 section { margin-top: 2.5rem; }
 ";
 
-/// A page about all of these.
+/// Renders the reports as one self-contained HTML page.
 pub fn page(reports: &[Report]) -> String {
     let mut out = String::from(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
@@ -106,7 +105,7 @@ fn put(out: &mut String, text: &str) {
     writeln!(out, "{text}").expect("a string takes all");
 }
 
-/// A text that a browser shows as it is.
+/// Escapes text for HTML.
 fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for character in text.chars() {

@@ -1,4 +1,4 @@
-//! What a comparison came to: as data, as text for a terminal, as a page.
+//! The result of a comparison: as data, terminal text or HTML.
 
 mod html;
 mod text;
@@ -16,18 +16,18 @@ use super::{Plan, SEEDS, Taken};
 pub use html::page;
 pub use text::Paint;
 
-/// On what a lesson was played.
+/// A description of the real target that a lesson ran on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Against {
-    /// `processes`, say.
+    /// The kind of target, such as `processes`.
     pub target: String,
-    /// The version of Redis there.
+    /// The target's Redis version.
     pub version: String,
-    /// What makes the comparison weaker than it should be.
+    /// Limitations that weaken the comparison.
     pub warnings: Vec<String>,
 }
 
-/// A step that the target could not do.
+/// A step that the target could not execute.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct NotDone {
     pub line: usize,
@@ -35,18 +35,18 @@ pub struct NotDone {
     pub why: String,
 }
 
-/// What it came to.
+/// The overall verdict of a comparison.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Outcome {
-    /// No difference, or only such that are explained.
+    /// No differences, or only explained ones.
     Equal,
     Different,
-    /// The target could not do a step, so from there on nothing can be said.
+    /// The target could not execute a step, so later steps are inconclusive.
     Incomplete,
 }
 
-/// How a lesson went on both sides.
+/// The result of comparing a lesson on a real cluster with its simulated runs.
 #[derive(Clone, Debug, Serialize)]
 pub struct Report {
     pub lesson: String,
@@ -56,16 +56,16 @@ pub struct Report {
     /// Whether the node-timeout is shorter than that of the lesson.
     pub is_fast: bool,
     pub seeds: u64,
-    /// How many lines were done.
+    /// The number of lines executed.
     pub steps: usize,
     pub outcome: Outcome,
     pub differences: Vec<Difference>,
     /// Differences that a rule explains.
     pub explained: Vec<Difference>,
     pub not_done: Vec<NotDone>,
-    /// Where the target differs from what the lesson says; only at the pace of the lesson.
+    /// Deviations of the target from the lesson's expected output. Empty in a fast run.
     pub findings: Vec<Diagnostic>,
-    /// How to do it again.
+    /// The command that repeats the comparison.
     pub again: String,
 }
 
@@ -105,7 +105,7 @@ impl Report {
         }
     }
 
-    /// The difference from which the others may follow.
+    /// Returns the first difference, which may have caused the others.
     pub fn first(&self) -> Option<&Difference> {
         self.differences.first()
     }

@@ -1,4 +1,4 @@
-//! The report as lines for a terminal.
+//! Renders a comparison report as terminal text.
 
 use std::fmt::Write;
 
@@ -6,10 +6,10 @@ use hashslot_core::view::counted;
 
 use super::{Difference, Outcome, Report};
 
-/// As many of the differences after the first are listed.
+/// Maximum number of differences listed after the first.
 const OTHERS_MAX: usize = 8;
 
-/// How pieces of the text are painted; each takes a piece and gives it back in colour.
+/// Styling functions for report text; each returns its input with colour applied.
 pub struct Paint<'a> {
     pub good: &'a dyn Fn(&str) -> String,
     pub bad: &'a dyn Fn(&str) -> String,
@@ -18,7 +18,7 @@ pub struct Paint<'a> {
 }
 
 impl Report {
-    /// One word for the outcome.
+    /// Returns the outcome as one word: `equal`, `different` or `incomplete`.
     pub fn word(&self) -> &'static str {
         match self.outcome {
             Outcome::Equal => "equal",
@@ -27,7 +27,7 @@ impl Report {
         }
     }
 
-    /// The report without colours.
+    /// Renders the report as text without colours.
     pub fn plain(&self) -> String {
         let as_it_is = |text: &str| text.to_owned();
         let paint = Paint { good: &as_it_is, bad: &as_it_is, strong: &as_it_is, dim: &as_it_is };
@@ -73,7 +73,8 @@ impl Report {
         out
     }
 
-    /// The first difference that each rule explains, and how many it explains.
+    /// Returns, for each explaining rule, the number of differences it explains and the first of
+    /// them.
     fn explanations(&self) -> Vec<(usize, &Difference)> {
         let mut found: Vec<(usize, &Difference)> = Vec::new();
         for one in &self.explained {
@@ -115,7 +116,7 @@ impl Report {
     }
 }
 
-/// Where in the lesson it is.
+/// Formats the position of a difference in the lesson.
 pub(super) fn place_of(one: &Difference) -> String {
     match one.line {
         0 => "after the last line".to_owned(),
@@ -123,7 +124,7 @@ pub(super) fn place_of(one: &Difference) -> String {
     }
 }
 
-/// The rule as one finds it on the page.
+/// Formats the reference to a difference's rule in the fidelity document.
 pub(super) fn rule_of(one: &Difference) -> String {
     format!("docs/FIDELITY.md, {}: \"{} ...\"", one.rule.section, one.rule.row)
 }

@@ -1,4 +1,4 @@
-//! Files of a container, which the engine hands over as archives of the kind `tar`, and its log.
+//! Reads and writes a container's files through Docker's tar archive API, and reads its log.
 
 use std::io::{self, Read};
 
@@ -13,10 +13,11 @@ use futures_util::StreamExt;
 use super::engine::said;
 use crate::live::Trouble;
 
-/// The folder in which a node keeps its files.
+/// A node's data directory inside its container.
 pub const FOLDER: &str = "/data";
 
-/// A file of a node in its archive; nothing if it is not there.
+/// Downloads a file from a node's data directory as a tar archive; `None` on any error, such as a
+/// missing file.
 pub async fn fetch(api: &Docker, container: &str, name: &str) -> Option<Bytes> {
     let options = DownloadFromContainerOptionsBuilder::default();
     let options = options.path(&format!("{FOLDER}/{name}")).build();
@@ -28,7 +29,7 @@ pub async fn fetch(api: &Docker, container: &str, name: &str) -> Option<Bytes> {
     Some(whole.freeze())
 }
 
-/// Puts the files of an archive where a node keeps its own.
+/// Extracts a tar archive into a node's data directory.
 pub async fn hand_in(api: &Docker, container: &str, archive: Bytes) -> Result<(), Trouble> {
     let options = UploadToContainerOptionsBuilder::default().path(FOLDER).build();
     let done = api.upload_to_container(container, Some(options), body_full(archive)).await;
@@ -40,12 +41,12 @@ pub async fn hand_in(api: &Docker, container: &str, archive: Bytes) -> Result<()
     })
 }
 
-/// All that a container has logged.
+/// Returns everything that a container has logged so far.
 pub async fn log(api: &Docker, container: &str) -> String {
     logged(api, container, false).await
 }
 
-/// All that a container logs until it ends.
+/// Follows a container's log until the container exits, and returns all of it.
 pub async fn log_to_the_end(api: &Docker, container: &str) -> String {
     logged(api, container, true).await
 }
@@ -60,7 +61,7 @@ async fn logged(api: &Docker, container: &str, follow: bool) -> String {
     text
 }
 
-/// An archive of one file.
+/// Builds a tar archive with a single file.
 pub fn of_one(name: &str, text: &str) -> io::Result<Bytes> {
     let mut builder = tar::Builder::new(Vec::new());
     let mut header = tar::Header::new_gnu();
@@ -70,7 +71,7 @@ pub fn of_one(name: &str, text: &str) -> io::Result<Bytes> {
     builder.into_inner().map(Bytes::from)
 }
 
-/// The text of the first file of an archive.
+/// Returns the first file of a tar archive as text.
 pub fn text_of(archive: &[u8]) -> Option<String> {
     let mut archive = tar::Archive::new(archive);
     let mut bytes = Vec::new();

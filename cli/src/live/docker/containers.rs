@@ -1,8 +1,8 @@
-//! Real nodes in containers, and what can be done to them.
+//! Real nodes in Docker containers, with fault injection.
 //!
-//! What the engine can do it is asked to do: kill, start, stand still. Files that go are files of a
-//! container that goes: the new one gets those that stay. Nothing is left behind: containers and
-//! network go when this is dropped, after a panic and after Ctrl-C too.
+//! Kill, start and pause go through the Docker daemon. To lose files, a node's container is
+//! replaced, and the surviving files are copied to the new one. The containers and the network are
+//! removed on drop, including after a panic or Ctrl-C.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{Ipv4Addr, SocketAddrV4};
@@ -34,27 +34,27 @@ use crate::live::{Roll, Standing, Trouble, owner, settings};
 /// How long a server may take to start.
 const PATIENCE: Duration = Duration::from_secs(30);
 const POLL: Duration = Duration::from_millis(10);
-/// How long a server may take to end that has hung up on its clients.
+/// How long a server may take to exit after it has closed its client connections.
 const LAST_MOMENT: Duration = Duration::from_secs(1);
 
-/// The nodes of one cluster.
+/// The nodes of one cluster, running in Docker containers.
 pub struct Containers {
     docker: Docker,
     yard: Yard,
     options: Options,
     roll: Roll,
     pairs: BTreeMap<Port, Pair>,
-    /// What containers have logged that are no more.
+    /// The logs of containers that have been replaced.
     past_logs: BTreeMap<Port, String>,
     cuts: BTreeSet<(Port, Port)>,
     paths: Paths,
-    /// The rules in the network of a node.
+    /// The firewall in each node's network namespace.
     firewalls: BTreeMap<Port, Firewall>,
     version: String,
 }
 
 impl Containers {
-    /// Empty nodes in cluster mode that know nobody, on ports from `first_port` on.
+    /// Starts `count` empty, unconnected nodes on consecutive ports from `first_port`.
     pub fn start(
         docker: &Docker,
         first_port: u16,
@@ -91,7 +91,8 @@ impl Containers {
         Ok(containers)
     }
 
-    /// A server that is too old would end at once, without a word of why.
+    /// Checks the image's server version, because a server that is too old exits immediately
+    /// without explanation.
     fn must_be_new_enough(&self) -> Verdict {
         match self.docker.run(self.yard.version())? {
             Some(version) => must_form_a_stage(&version).map_err(|trouble| {
@@ -104,12 +105,12 @@ impl Containers {
         }
     }
 
-    /// The name of this run, as in the labels of all that it has made.
+    /// Returns the name of this run, which labels all its containers and its network.
     pub fn run_name(&self) -> &str {
         &self.yard.run
     }
 
-    /// Makes nodes, all at once, and waits until they answer.
+    /// Creates and starts nodes concurrently, and waits until they reply.
     fn raise(&mut self, ports: &[Port]) -> Verdict {
         let first = self.roll.len() as u16;
         let mut tasks = JoinSet::new();
@@ -158,7 +159,7 @@ impl Containers {
         seen.is_ok_and(|seen| seen.state.and_then(|state| state.running) == Some(true))
     }
 
-    /// Whether its server ends by itself within a moment, as after SHUTDOWN.
+    /// Whether the node's server exits on its own within [`LAST_MOMENT`], as after SHUTDOWN.
     fn is_ending(&self, port: Port) -> Result<bool, Trouble> {
         let begun = Instant::now();
         loop {
@@ -185,7 +186,7 @@ impl Containers {
         self.pairs.get(&port).ok_or_else(|| Trouble::new(format!("{port} has no container")))
     }
 
-    /// Ends the process at once; the engine lets go even one that stands still.
+    /// Sends SIGKILL to the node's container, even a paused one, and records the new state.
     fn end(&mut self, port: Port, standing: Standing) -> Verdict {
         let pair = self.pair(port)?;
         let options = KillContainerOptionsBuilder::default().signal("SIGKILL").build();
@@ -195,7 +196,8 @@ impl Containers {
         Ok(())
     }
 
-    /// A machine that is gone: silence if packets can be dropped, else a cable that is pulled.
+    /// Simulates a dead machine: drops its packets if the firewall works, or else disconnects it
+    /// from the network.
     fn silence(&mut self, port: Port, ip: Ipv4Addr) -> Verdict {
         if self.firewall(port).and_then(|firewall| firewall.silence(ip)).is_ok() {
             return Ok(());
@@ -217,7 +219,7 @@ impl Containers {
         Ok(())
     }
 
-    /// Another container in place of a node's own, with what is left of its files.
+    /// Replaces a node's container with a new one, keeping nodes.conf unless `data` loses it.
     fn replace(&mut self, port: Port, data: Data) -> Verdict {
         let pair = self.pair(port)?.clone();
         let log = self.log_text(port);
@@ -249,7 +251,7 @@ impl Detours for Containers {
         Ok(End { port, ip: self.roll.ip(port)?, namespace })
     }
 
-    /// It is to be found at the first cut.
+    /// Returns the node's firewall, looking up its network namespace on first use.
     fn firewall(&mut self, port: Port) -> Result<&mut Firewall, Trouble> {
         if !self.firewalls.contains_key(&port) {
             let holder = self.pair(port)?.holder.clone();
@@ -278,7 +280,7 @@ impl Nodes for Containers {
         self.pairs.get(&port).map(|pair| pair.door)
     }
 
-    /// A container's processes are counted by their own kernel.
+    /// Always `None`: a container's PIDs are not meaningful on this machine.
     fn pid(&self, _: Port) -> Option<u32> {
         None
     }
@@ -306,7 +308,7 @@ impl Nodes for Containers {
         self.end(port, Standing::Ended)
     }
 
-    /// Nobody hears of the end: the machine is silent before.
+    /// Silences the machine before killing the process, so that peers see no connection reset.
     fn crash(&mut self, port: Port) -> Verdict {
         self.roll.may_crash(port)?;
         self.silence(port, self.roll.ip(port)?)?;
@@ -404,7 +406,7 @@ impl Nodes for Containers {
 
 impl Drop for Containers {
     fn drop(&mut self) {
-        // A table of the firewall ends with its network.
+        // A firewall table disappears with its network namespace.
         self.firewalls.values_mut().for_each(Firewall::leave);
         if self.options.afterwards == Afterwards::Remove {
             let removed = self.docker.run(remove_run(&self.yard.api, &self.yard.run));
@@ -416,7 +418,7 @@ impl Drop for Containers {
     }
 }
 
-/// The version of the server that answers there, once it has loaded its data.
+/// Returns the version of the server at `door`, or `None` until it replies and has loaded its data.
 fn version_at(door: SocketAddrV4) -> Option<String> {
     let mut connection = Connection::open(door, Duration::from_secs(1)).ok()?;
     let Reply::Bulk(info) = connection.say(&["INFO", "server"]).ok()? else { return None };

@@ -1,6 +1,7 @@
-//! A Docker engine that answers.
+//! A blocking client for the Docker daemon.
 //!
-//! Its library is asynchronous and our stage is not: each call waits on a runtime of one thread.
+//! The Docker library is async and the rest of the adapter is not, so each call blocks on a
+//! single-threaded runtime.
 
 use std::env;
 use std::future::Future;
@@ -17,28 +18,28 @@ use tokio::task::JoinSet;
 use super::{image, place};
 use crate::live::Trouble;
 
-/// How long the engine may take for anything but fetching an image.
+/// The timeout for every Docker API request except pulling an image.
 const PATIENCE: Duration = Duration::from_secs(60);
-/// The variable that says where an engine listens.
+/// The environment variable with the Docker daemon's address.
 const VARIABLE: &str = "DOCKER_HOST";
 
-/// An engine, and the image that nodes are made of.
+/// A connection to a Docker daemon, and the image to run nodes from.
 #[derive(Clone)]
 pub struct Docker {
     api: bollard::Docker,
     runtime: Arc<Runtime>,
     image: String,
     reach: Reach,
-    /// Whether the engine has an init that reaps processes whose parent has ended.
+    /// Whether the daemon has an init binary to reap orphaned processes.
     init: Init,
 }
 
-/// How containers are reached from here.
+/// How this machine reaches the containers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reach {
-    /// By their own addresses: their bridge is one of this machine.
+    /// Directly by container IP: the bridge network is on this machine.
     Bridge,
-    /// By ports that the engine publishes at this address.
+    /// Through ports that the daemon publishes on this address.
     Published(Ipv4Addr),
 }
 
@@ -55,19 +56,20 @@ impl std::fmt::Debug for Docker {
 }
 
 impl Docker {
-    /// The engine that `docker ps` would ask, with this image.
+    /// Connects to the daemon that the `docker` command would use, and pulls `image` if it is
+    /// missing.
     pub fn find(image: &str) -> Result<Docker, Trouble> {
         let docker = Docker::connect(image)?;
         docker.run(image::ensure(&docker.api, image))?;
         Ok(docker)
     }
 
-    /// The same, whether the image is there or not.
+    /// Connects to the daemon that the `docker` command would use, without checking for `image`.
     pub fn connect(image: &str) -> Result<Docker, Trouble> {
         Docker::at(&place::find(|name| env::var(name).ok())?, image)
     }
 
-    /// The same for the engine that listens there.
+    /// Connects to the Docker daemon at `host`.
     pub fn at(host: &str, image: &str) -> Result<Docker, Trouble> {
         let runtime = Builder::new_current_thread().enable_all().build();
         let runtime = runtime.map_err(|error| Trouble::new(format!("no runtime: {error}")))?;
@@ -86,18 +88,18 @@ impl Docker {
         Ok(Docker { api, runtime: Arc::new(runtime), image: image.to_owned(), reach, init })
     }
 
-    /// The same engine, with containers reached in another way.
+    /// Overrides how containers are reached.
     pub fn reached_by(mut self, reach: Reach) -> Docker {
         self.reach = reach;
         self
     }
 
-    /// Whether the image is there.
+    /// Whether the daemon has the image locally.
     pub fn has_image(&self) -> Result<bool, Trouble> {
         self.run(image::is_there(&self.api, &self.image))
     }
 
-    /// Makes the image of files, in an archive of the kind `tar`.
+    /// Creates the image from a tar archive of its file system.
     pub fn import(&self, files: Bytes) -> Result<(), Trouble> {
         self.run(image::import(&self.api, &self.image, files))
     }
@@ -110,7 +112,7 @@ impl Docker {
         self.reach
     }
 
-    /// Whether an init may be process 1 of a container.
+    /// Whether containers can run an init process as PID 1.
     pub(super) fn has_init(&self) -> bool {
         self.init == Init::There
     }
@@ -119,7 +121,7 @@ impl Docker {
         &self.api
     }
 
-    /// Adds to what goes on at once.
+    /// Spawns a task on this client's runtime and adds it to `tasks`.
     pub(super) fn spawn<T: Send + 'static>(
         &self,
         tasks: &mut JoinSet<T>,
@@ -128,14 +130,14 @@ impl Docker {
         tasks.spawn_on(task, self.runtime.handle());
     }
 
-    /// Waits for what the engine is asked.
+    /// Blocks on a future using this client's runtime.
     pub(super) fn run<T>(&self, asked: impl Future<Output = T>) -> T {
         self.runtime.block_on(asked)
     }
 }
 
-/// Containers of an engine in a virtual machine, of one without root, or of one elsewhere cannot be
-/// reached by their own addresses.
+/// Chooses how to reach containers. Their own IPs are unreachable if the daemon is remote, rootless
+/// or in a virtual machine.
 fn reach_of(host: &str, info: &SystemInfo) -> Reach {
     let elsewhere = host.strip_prefix("tcp://").or_else(|| host.strip_prefix("http://"));
     if let Some(address) = elsewhere {
@@ -155,7 +157,7 @@ fn reach_of(host: &str, info: &SystemInfo) -> Reach {
     }
 }
 
-/// Why the engine cannot be asked, and the remedy.
+/// Builds the error for an unreachable daemon, with a remedy.
 fn unreachable(host: &str, error: &Error) -> Trouble {
     let path = host.strip_prefix("unix://").unwrap_or(host);
     let denied = || std::os::unix::net::UnixStream::connect(path).err();
@@ -179,7 +181,7 @@ fn unreachable(host: &str, error: &Error) -> Trouble {
     })
 }
 
-/// What the engine said when it refused something.
+/// The error message of the Docker daemon.
 pub(super) fn said(error: &Error) -> String {
     match error {
         Error::DockerResponseServerError { message, .. } => message.trim().to_owned(),
@@ -188,7 +190,7 @@ pub(super) fn said(error: &Error) -> String {
     }
 }
 
-/// The status with which the engine refused something, as in HTTP.
+/// The HTTP status code of a daemon error, if it has one.
 pub(super) fn status(error: &Error) -> Option<u16> {
     match error {
         Error::DockerResponseServerError { status_code, .. } => Some(*status_code),

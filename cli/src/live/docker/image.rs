@@ -1,4 +1,4 @@
-//! The image that nodes are made of: any that has a redis-server 7.0 or newer.
+//! Finds, pulls or imports the image for nodes. Any image with redis-server 7.0 or newer works.
 
 use std::time::Duration;
 
@@ -10,12 +10,12 @@ use futures_util::StreamExt;
 use super::engine::{said, status};
 use crate::live::Trouble;
 
-/// The official image of the version that is simulated here.
+/// The official image of the simulated Redis version.
 pub const DEFAULT_IMAGE: &str = "redis:7.0.15";
-/// How long fetching it may take.
+/// The timeout for pulling an image.
 const FETCHING_MAX: Duration = Duration::from_secs(600);
 
-/// Whether the image is there.
+/// Whether the daemon has the image locally.
 pub async fn is_there(api: &Docker, image: &str) -> Result<bool, Trouble> {
     match api.inspect_image(image).await {
         Ok(_) => Ok(true),
@@ -29,7 +29,7 @@ pub async fn is_there(api: &Docker, image: &str) -> Result<bool, Trouble> {
     }
 }
 
-/// Sees to it that the image is there: fetches it if it is not.
+/// Pulls the image if it is missing.
 pub async fn ensure(api: &Docker, image: &str) -> Result<(), Trouble> {
     if is_there(api, image).await? {
         return Ok(());
@@ -47,7 +47,7 @@ pub async fn ensure(api: &Docker, image: &str) -> Result<(), Trouble> {
     )))
 }
 
-/// Makes an image of files, in place of one of that name.
+/// Creates an image from a tar archive of its file system, replacing any image of that name.
 pub async fn import(api: &Docker, image: &str, files: Bytes) -> Result<(), Trouble> {
     let (name, tag) = image.rsplit_once(':').unwrap_or((image, "latest"));
     let options = CreateImageOptionsBuilder::default().from_src("-").repo(name).tag(tag).build();

@@ -1,8 +1,9 @@
-//! Clearing up when a person ends us with Ctrl-C, or the machine asks us to go.
+//! Removes containers on SIGINT, SIGTERM and SIGHUP.
 //!
-//! Containers do not end with their maker. So as long as a run has some, this process waits for the
-//! signals that would end it, removes what it has made, and ends then. A program that ends its
-//! stages in good order when it is interrupted says so: then it is the second Ctrl-C that ends it.
+//! Containers outlive the process that created them. So while a run has containers, this process
+//! catches the terminating signals, removes what it created, and then exits. A caller that shuts
+//! down its clusters gracefully on Ctrl-C can claim the first one; the second then triggers this
+//! cleanup.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -16,28 +17,29 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 use super::sweep::remove_run;
 use crate::errln;
 
-/// The runs of this process, and their engines.
+/// The active runs of this process, each with its Docker client.
 static RUNS: Mutex<BTreeMap<String, Docker>> = Mutex::new(BTreeMap::new());
 static WATCH: Once = Once::new();
 
-/// Whether the first Ctrl-C is for somebody else.
+/// Whether the caller handles the first Ctrl-C itself.
 static ORDERLY: AtomicBool = AtomicBool::new(false);
 
-/// From now on the first Ctrl-C is left to the caller, who lets go of its stages soon.
+/// Leaves the first Ctrl-C to the caller, which must then drop its clusters promptly.
 pub fn leave_first_interrupt() {
     ORDERLY.store(true, Ordering::Relaxed);
 }
 
-/// A run begins: it will be removed if we are interrupted.
+/// Registers a run for removal if the process is interrupted.
 pub fn begun(run: &str, api: &Docker) {
     runs().insert(run.to_owned(), api.clone());
     WATCH.call_once(|| {
-        // Without a watcher a signal ends us, and `hashslot clean` removes what is left.
+        // If the thread cannot start, a signal ends the process and `hashslot clean` removes the
+        // leftovers.
         let _ = thread::Builder::new().name("interrupt".to_owned()).spawn(watch);
     });
 }
 
-/// A run is over.
+/// Unregisters a run that has ended.
 pub fn ended(run: &str) {
     runs().remove(run);
 }
@@ -64,7 +66,7 @@ fn watch() {
                 errln!("{trouble}; run `hashslot clean`");
             }
         }
-        // As a shell says it: ended by this signal.
+        // The shell convention for termination by a signal.
         std::process::exit(128 + number);
     });
 }

@@ -1,20 +1,17 @@
-//! Real nodes in containers of a Docker engine.
+//! Real nodes in Docker containers.
 //!
-//! The problem: a lesson is to be replayed where people run Redis, each node as a machine of its
-//! own with its own address, and nothing may be left behind. The idea: a node is two containers.
-//! `redis-7000-address` holds the address and does nothing; `redis-7000` runs redis-server in the
-//! network of the first. So the end of the one leaves the other: whoever connects to a killed node
-//! is refused by a machine that still answers, as it should be, and does not hear silence. It is
-//! the engine that kills, stops and starts, so that no image needs more than a redis-server: no
-//! shell, no `kill`.
+//! Each node must act as a separate machine with its own address, and nothing may be left behind. A
+//! node is therefore two containers: `redis-7000-address` is idle and holds the address, and
+//! `redis-7000` runs redis-server in its network namespace. Killing the server leaves the address
+//! up, so a client gets "connection refused", as from a real machine, instead of a timeout. The
+//! daemon does all killing, pausing and starting, so the image needs only redis-server: no shell,
+//! no `kill`.
 //!
-//! - [`Docker`] (`engine`) is an engine that answers, and an image on it (`image`); `place` finds
-//!   the one that is meant.
-//! - [`Containers`] are the nodes of a cluster; `pair` makes the two containers of a node,
-//!   `network` a network with addresses for all, `archive` reads and writes their files.
-//! - `namespace` finds the network of a container, in which paths are cut.
-//! - [`sweep`] removes what a run has left behind that is no more; `interrupt` clears up when a
-//!   person presses Ctrl-C.
+//! - [`Docker`] is a connection to the daemon, chosen as the `docker` command would choose it,
+//!   together with an image.
+//! - [`Containers`] are the nodes of a cluster: two containers per node, on a network of their own.
+//! - Partitions are firewall rules in the network namespace of each container.
+//! - [`sweep`] removes the leftovers of dead runs; a signal handler cleans up on Ctrl-C.
 
 mod archive;
 mod containers;

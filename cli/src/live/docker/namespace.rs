@@ -1,4 +1,4 @@
-//! The network of a container, as the kernel of this machine knows it.
+//! Finds the network namespace of a container on this machine.
 
 use std::fs;
 use std::path::PathBuf;
@@ -10,7 +10,8 @@ use super::Reach;
 use super::engine::said;
 use crate::live::Trouble;
 
-/// The network namespace of a container, if its engine runs on this machine.
+/// Returns the path of a container's network namespace. Fails unless the container is running on
+/// this machine.
 pub async fn of(api: &Docker, reach: Reach, container: &str) -> Result<PathBuf, Trouble> {
     if reach != Reach::Bridge {
         return Err(elsewhere("its engine does not run on this machine"));
@@ -19,7 +20,7 @@ pub async fn of(api: &Docker, reach: Reach, container: &str) -> Result<PathBuf, 
     let seen = seen.map_err(|error| elsewhere(&said(&error)))?;
     let (id, pid) = (seen.id.unwrap_or_default(), seen.state.and_then(|state| state.pid));
     let pid = pid.filter(|&pid| pid > 0).ok_or_else(|| elsewhere("it does not run"))?;
-    // The number might be one of another machine: the process must be one of this container.
+    // The PID may belong to another machine, so check that the local process is in this container.
     let groups = fs::read_to_string(format!("/proc/{pid}/cgroup")).unwrap_or_default();
     match !id.is_empty() && groups.contains(&id) {
         true => Ok(format!("/proc/{pid}/ns/net").into()),

@@ -1,4 +1,4 @@
-//! A network of its own for each cluster, with a fixed address for each node.
+//! A Docker network for each cluster, with a fixed address for each node.
 
 use std::fs;
 use std::net::Ipv4Addr;
@@ -9,17 +9,17 @@ use bollard::models::{Ipam, IpamConfig, NetworkCreateRequest};
 use super::engine::{said, status};
 use crate::live::{Trouble, owner};
 
-/// The networks there are to choose from: 10.201.0.0/24 to 10.201.255.0/24.
+/// The first two octets of the candidate subnets, 10.201.0.0/24 to 10.201.255.0/24.
 const LEAD: [u8; 2] = [10, 201];
 const NETWORKS: u32 = 256;
-/// The bridge has the first address of a network, nodes those from the second on.
+/// The host number of the first node; the bridge has number 1.
 const FIRST_HOST: u16 = 2;
-/// The mask of a network, and the one from which on a route is narrow.
+/// The netmask of a cluster's subnet.
 const OWN: u32 = 0xffff_ff00;
 const WIDE: u32 = 0xffff_0000;
 pub const NODES_MAX: u16 = 250;
 
-/// The network of a cluster.
+/// The Docker bridge network of one cluster.
 #[derive(Clone, Debug)]
 pub struct Network {
     pub name: String,
@@ -27,7 +27,7 @@ pub struct Network {
 }
 
 impl Network {
-    /// Makes a network whose addresses nobody uses.
+    /// Creates a network on an unused subnet.
     pub async fn make(api: &Docker, run: &str) -> Result<Network, Trouble> {
         let name = format!("hashslot-{run}");
         let start = std::process::id().wrapping_mul(7);
@@ -40,7 +40,7 @@ impl Network {
             }
             match api.create_network(network.request(run)).await {
                 Ok(_) => return Ok(network),
-                // Another network of the engine has these addresses.
+                // Another Docker network already uses this subnet.
                 Err(error) if matches!(status(&error), Some(400 | 403 | 409)) => {
                     why = said(&error);
                 }
@@ -56,13 +56,13 @@ impl Network {
         )))
     }
 
-    /// The address of the node that came as the so-manyth, from 0.
+    /// Returns the address of the node with this zero-based index.
     pub fn ip(&self, index: u16) -> Ipv4Addr {
         assert!(index < NODES_MAX, "a network has room for 250 nodes");
         self.host((FIRST_HOST + index) as u8)
     }
 
-    /// The address of the bridge, which is this machine's.
+    /// Returns this machine's address on the bridge.
     pub fn gateway(&self) -> Ipv4Addr {
         self.host(1)
     }
@@ -86,7 +86,8 @@ impl Network {
         }
     }
 
-    /// Whether this machine has another route to these addresses, where it tells.
+    /// Whether `/proc/net/route` has a conflicting route to this subnet; false if it cannot be
+    /// read.
     fn is_routed_here(&self) -> bool {
         let routes = fs::read_to_string("/proc/net/route").unwrap_or_default();
         let wanted = u32::from(self.host(0));
@@ -94,7 +95,8 @@ impl Network {
             let mut words = line.split_whitespace().skip(1);
             let number = |word: Option<&str>| u32::from_str_radix(word?, 16).ok().map(u32::from_be);
             let (to, mask) = (number(words.next()), number(words.nth(5)));
-            // A wide route, as to a whole company, is none that a bridge of ours would break.
+            // Ignore broad routes, such as one to a corporate network: a /24 bridge does not break
+            // them.
             let overlaps = |to: u32, mask: u32| mask >= WIDE && (wanted ^ to) & mask & OWN == 0;
             matches!((to, mask), (Some(to), Some(mask)) if overlaps(to, mask))
         })

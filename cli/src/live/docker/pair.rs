@@ -1,7 +1,7 @@
 //! The two containers of a node: one holds the address, the other runs redis-server.
 //!
-//! The holder runs a redis-server too, since that is the one program that an image is known to
-//! have; it listens on nothing but a socket in its own files.
+//! The holder also runs redis-server, the only program that the image is known to have. It listens
+//! only on a Unix socket in its own file system.
 
 use std::collections::HashMap;
 use std::net::{Ipv4Addr, SocketAddrV4};
@@ -25,18 +25,18 @@ use crate::live::program::version_in;
 use crate::live::{Trouble, owner};
 
 const SERVER: &str = "redis-server";
-/// How long it may take to tell its version.
+/// The timeout for `redis-server --version`.
 const PATIENCE: Duration = Duration::from_secs(10);
 pub const SETTINGS: &str = "redis.conf";
 
-/// What a server starts with.
+/// The configuration file and command-line flags of a server.
 pub struct Start {
-    /// An archive with its redis.conf.
+    /// A tar archive that contains redis.conf.
     pub files: Bytes,
     pub flags: &'static [&'static str],
 }
 
-/// Where and how the nodes of one cluster are made.
+/// Creates the containers of one cluster's nodes.
 #[derive(Clone)]
 pub struct Yard {
     pub api: Docker,
@@ -47,12 +47,12 @@ pub struct Yard {
     init: bool,
 }
 
-/// The containers of a node.
+/// The two containers of a node: the address holder and the server.
 #[derive(Clone, Debug)]
 pub struct Pair {
     pub port: Port,
     pub ip: Ipv4Addr,
-    /// Where the node is reached from here.
+    /// The address at which this machine reaches the node.
     pub door: SocketAddrV4,
     pub holder: String,
     pub node: String,
@@ -70,19 +70,20 @@ impl Yard {
         }
     }
 
-    /// The version of the image's server, in a container of its own; nothing if it does not tell.
+    /// Runs `redis-server --version` in a temporary container. Returns `None` if it prints no
+    /// version.
     pub async fn version(&self) -> Result<Option<String>, Trouble> {
         let body = ContainerCreateBody { cmd: Some(vec!["--version".to_owned()]), ..self.body() };
         let asked = self.create(&format!("redis-version-{}", self.run), body).await?;
         self.start(&asked).await?;
         let said = tokio::time::timeout(PATIENCE, archive::log_to_the_end(&self.api, &asked)).await;
         let options = RemoveContainerOptionsBuilder::default().force(true).v(true).build();
-        // If it stays, it goes with the run.
+        // If this fails, the container is removed with the run.
         let _ = self.api.remove_container(&asked, Some(options)).await;
         Ok(said.ok().and_then(|said| version_in(&said)))
     }
 
-    /// Makes and starts both containers.
+    /// Creates and starts both containers of a node.
     pub async fn raise(self, port: Port, ip: Ipv4Addr, start: Start) -> Result<Pair, Trouble> {
         let holder = self.create(&format!("redis-{port}-address"), self.holder(port, ip)).await?;
         self.start(&holder).await?;
@@ -101,7 +102,7 @@ impl Yard {
         }
     }
 
-    /// Makes the container of a node whose address is held, with this archive as its files.
+    /// Creates a node's server container in the network of `holder`, and uploads its configuration.
     pub async fn make_node(
         &self,
         port: Port,
@@ -127,7 +128,8 @@ impl Yard {
         })
     }
 
-    /// Why a node has not come to be: a server that ends at once takes its network with it.
+    /// Refines a startup error: if the holder has exited, taking its network with it, its last log
+    /// line is the real cause.
     async fn reason(&self, holder: &str, trouble: Trouble) -> Trouble {
         let seen = self.api.inspect_container(holder, None::<InspectContainerOptions>).await;
         let Some(state) = seen.ok().and_then(|seen| seen.state) else { return trouble };
@@ -137,19 +139,19 @@ impl Yard {
         let log = archive::log(&self.api, holder).await;
         match log.trim_end().lines().last() {
             Some(last) => Trouble::new(no_server(&self.image, last)),
-            // It has not come so far, or is being removed.
+            // No log: the server never ran, or the container is being removed.
             None => trouble,
         }
     }
 
-    /// Takes the holder off the network: nobody reaches it any more, and it nobody.
+    /// Disconnects the holder from the network, which isolates the node in both directions.
     pub async fn unplug(&self, holder: &str) -> Result<(), Trouble> {
         let request = NetworkDisconnectRequest { container: holder.to_owned(), force: Some(true) };
         let done = self.api.disconnect_network(&self.network.name, request).await;
         done.map_err(|error| Trouble::new(format!("cannot disconnect it: {}", said(&error))))
     }
 
-    /// Puts it back, at its address.
+    /// Reconnects the holder to the network at address `ip`.
     pub async fn plug_in(&self, holder: &str, ip: Ipv4Addr) -> Result<(), Trouble> {
         let request = NetworkConnectRequest {
             container: holder.to_owned(),
@@ -159,7 +161,7 @@ impl Yard {
         done.map_err(|error| Trouble::new(format!("cannot connect it: {}", said(&error))))
     }
 
-    /// Where a node is reached from here, as long as its holder runs.
+    /// Returns the address at which this machine reaches a node. It is valid while the holder runs.
     pub async fn door(
         &self,
         holder: &str,
@@ -217,7 +219,8 @@ impl Yard {
         HostConfig { init: Some(self.init), ..HostConfig::default() }
     }
 
-    /// What both have in common: nothing of the image but its files.
+    /// The settings common to both containers. They override the image's entrypoint, user and
+    /// working directory.
     fn body(&self) -> ContainerCreateBody {
         ContainerCreateBody {
             image: Some(self.image.clone()),
@@ -229,7 +232,7 @@ impl Yard {
         }
     }
 
-    /// Makes a container. If its name belongs to another one, the run is added to it.
+    /// Creates a container and returns its ID. If the name is taken, appends the name of the run.
     async fn create(&self, name: &str, body: ContainerCreateBody) -> Result<String, Trouble> {
         let named = |name: &str| Some(CreateContainerOptionsBuilder::default().name(name).build());
         let mut made = self.api.create_container(named(name), body.clone()).await;

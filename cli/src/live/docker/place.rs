@@ -1,14 +1,15 @@
-//! Which engine is meant: the one that a person's own `docker ps` talks to.
+//! Resolves the address of the Docker daemon as the `docker` command does.
 //!
-//! The rule (docker's command line: `resolveContextName`, `resolveDockerEndpoint`), the first that
-//! fits; a variable that is empty is as one that is not set:
-//! 1. `DOCKER_HOST` names the place.
-//! 2. `DOCKER_CONTEXT`, or else `docker context use`, names a context: a place with its settings
-//!    in the folder of `DOCKER_CONFIG`, which is `~/.docker` if nobody says otherwise.
-//! 3. It is the socket of this machine.
+//! The first matching rule applies (Docker CLI: `resolveContextName`, `resolveDockerEndpoint`). An
+//! empty variable counts as unset:
+//! 1. `DOCKER_HOST` gives the address.
+//! 2. `DOCKER_CONTEXT`, or else `docker context use`, names a context. Its address is stored in the
+//!    directory `DOCKER_CONFIG`, by default `~/.docker`.
+//! 3. Otherwise, the local socket is used.
 //!
-//! How we differ: TLS is not spoken, since its libraries would be the largest part of this program.
-//! Where docker would speak it, we say so and what to do.
+//! Unlike the Docker CLI, hashslot does not support TLS to the daemon, since the libraries would be
+//! the largest part of the binary. Where Docker would use TLS, the error says so and suggests a
+//! workaround.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -17,12 +18,13 @@ use serde_json::Value;
 
 use crate::live::Trouble;
 
-/// Where an engine listens if nobody says otherwise.
+/// The default address of the Docker daemon.
 const SOCKET: &str = "unix:///var/run/docker.sock";
-/// The context that is none.
+/// The name of the built-in context, which has no stored settings.
 const DEFAULT: &str = "default";
 
-/// Where the engine listens, such as `unix:///var/run/docker.sock`.
+/// Returns the daemon's address, such as `unix:///var/run/docker.sock`. `variable` looks up an
+/// environment variable.
 pub fn find(variable: impl Fn(&str) -> Option<String>) -> Result<String, Trouble> {
     let said = |name| variable(name).filter(|value| !value.trim().is_empty());
     if let Some(host) = said("DOCKER_HOST") {
@@ -43,19 +45,19 @@ pub fn find(variable: impl Fn(&str) -> Option<String>) -> Result<String, Trouble
     }
 }
 
-/// A host as docker reads it: without a scheme it is one of TCP.
+/// Prefixes `tcp://` to a host without a scheme, as Docker does.
 fn with_scheme(host: &str) -> String {
     if host.contains("://") { host.to_owned() } else { format!("tcp://{host}") }
 }
 
-/// What `docker context use` has chosen.
+/// Returns the context selected with `docker context use`.
 fn current_context(folder: &Path) -> Option<String> {
     let config = read(&folder.join("config.json"))?;
     let name = config.get("currentContext")?.as_str()?;
     (!name.is_empty()).then(|| name.to_owned())
 }
 
-/// Where the engine of a context listens.
+/// Returns the daemon address of a context.
 fn place_of(name: &str, folder: &Path) -> Result<String, Trouble> {
     let contexts = folder.join("contexts");
     let folders = fs::read_dir(contexts.join("meta")).into_iter().flatten().flatten();
@@ -98,7 +100,7 @@ fn read(path: &Path) -> Option<Value> {
 mod tests {
     use super::*;
 
-    /// What is found with these variables, `NAME=VALUE` each.
+    /// Resolves the address with these environment variables, each given as `NAME=VALUE`.
     fn found(variables: &[&str]) -> Result<String, String> {
         let variable = |name: &str| {
             let mut all = variables.iter().filter_map(|one| one.split_once('='));
@@ -107,7 +109,7 @@ mod tests {
         find(variable).map_err(|trouble| trouble.to_string())
     }
 
-    /// A folder as docker has it, with a context for a socket and one for TLS.
+    /// Creates a Docker config directory with one socket context and one TLS context.
     fn folder(name: &str, chosen: &str) -> PathBuf {
         let folder = std::env::temp_dir().join(format!("hashslot-{name}-{}", std::process::id()));
         let context = |key: &str, name: &str, host: &str| {

@@ -1,4 +1,4 @@
-//! Removing what was made here, and only that: it is known by its labels.
+//! Removes the containers and networks that hashslot created, identified by their labels.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -14,20 +14,20 @@ use super::engine::{Docker as Engine, said, status};
 use crate::live::Trouble;
 use crate::live::owner::{OWNER, Owner, RUN};
 
-/// How often it is tried, and after which pause: a container that is just being made appears a
-/// little later, and one that is just being removed by somebody else goes a little later.
+/// How often removal is attempted: a container may still be in creation, or in removal by another
+/// process.
 const ATTEMPTS: u32 = 20;
 const PAUSE: Duration = Duration::from_millis(250);
 
-/// Something of ours on an engine.
+/// A labelled container or network.
 struct Thing {
     id: String,
     name: String,
     labels: HashMap<String, String>,
 }
 
-/// Removes what runs have left behind that are no more; a line for each thing, and for each that
-/// was left alone.
+/// Removes the leftovers of runs whose process has ended. Returns one message for each resource
+/// removed or skipped.
 pub fn sweep(engine: &Engine) -> Result<Vec<String>, Trouble> {
     engine.run(async {
         let api = engine.api();
@@ -45,7 +45,8 @@ pub fn sweep(engine: &Engine) -> Result<Vec<String>, Trouble> {
     })
 }
 
-/// Those whose owner is gone; what becomes of the others is told.
+/// Returns the resources whose owner is gone, and appends a message to `told` for each of the
+/// others.
 fn sort_out(things: Vec<Thing>, kind: &str, told: &mut Vec<String>) -> Vec<Thing> {
     let mut gone = Vec::new();
     for thing in things {
@@ -63,7 +64,7 @@ fn sort_out(things: Vec<Thing>, kind: &str, told: &mut Vec<String>) -> Vec<Thing
     gone
 }
 
-/// Removes all that a run has made.
+/// Removes all containers and networks of a run, retrying on failure.
 pub async fn remove_run(api: &Docker, run: &str) -> Result<(), Trouble> {
     let label = format!("{RUN}={run}");
     let mut verdict = Ok(());
@@ -108,7 +109,8 @@ async fn networks(api: &Docker, label: &str) -> Result<Vec<Thing>, Trouble> {
     Ok(things.collect())
 }
 
-/// All at once, with the volumes that nobody has named; one that is gone already is gone.
+/// Removes containers concurrently, with their anonymous volumes. A container that is already gone
+/// is not an error.
 async fn remove_containers(api: &Docker, things: Vec<Thing>) -> Result<(), Trouble> {
     let mut removals = JoinSet::new();
     for Thing { id, name, .. } in things {

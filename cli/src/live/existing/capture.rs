@@ -1,10 +1,10 @@
-//! What a cluster that exists already looks like: who is master of what, and who follows whom.
+//! Reads the topology of an existing cluster: slot owners and their replicas.
 //!
-//! Its nodes get the names of the lesson: masters by their first slot, 7000 and up; then the first
-//! replica of each in the same order, then the second ones. Nodes without slots come last.
+//! Its nodes are mapped to lesson ports: masters in order of their first slot, from 7000; then the
+//! first replica of each in the same order, then the second ones. Nodes without slots come last.
 //!
-//! They are looked for where the cluster tells its clients to look: CLUSTER SLOTS gives the kind of
-//! endpoint that is preferred there (since 7.0), CLUSTER NODES has all that is known of each.
+//! Nodes are contacted at the endpoints that the cluster advertises to clients: CLUSTER SLOTS shows
+//! the preferred endpoint type (since 7.0), and CLUSTER NODES has each node's IP and hostname.
 
 use std::fmt::Display;
 use std::net::{IpAddr, SocketAddr};
@@ -21,35 +21,35 @@ use crate::live::call::Connection;
 use crate::live::{Endpoint, Row, Topology, Trouble};
 use hashslot_core::study::deploy::shape::{Known, seats};
 
-/// How long a node may take to answer.
+/// The timeout for connecting to a node and for each reply.
 pub const PATIENCE: Duration = Duration::from_secs(2);
 
-/// A cluster as it was found.
+/// The topology of an existing cluster.
 #[derive(Clone, Debug)]
 pub struct Captured {
-    /// The nodes, in the order of their names.
+    /// The nodes, in the order of their lesson ports.
     pub members: Vec<Member>,
     pub current_epoch: u64,
-    /// Such as `7.0.15`.
+    /// The Redis version, such as `7.0.15`.
     pub version: String,
 }
 
-/// One node of it.
+/// One node of an existing cluster.
 #[derive(Clone, Debug)]
 pub struct Member {
     pub port: Port,
-    /// Where it is reached from here.
+    /// The address at which this machine reaches the node.
     pub place: SocketAddr,
-    /// By which hosts the cluster may speak of it.
+    /// The IP address and hostname by which the cluster may refer to the node.
     pub hosts: Vec<String>,
     pub id: NodeId,
-    /// Whom it follows, by its place among the members.
+    /// For a replica, the index of its master in the cluster's members.
     pub master: Option<usize>,
     pub config_epoch: u64,
     pub slots: Vec<SlotRange>,
 }
 
-/// Connects to a node, and logs in if there is a login.
+/// Connects to a node, and authenticates if `login` is given.
 pub fn connect(to: SocketAddr, login: Option<&Login>) -> Result<Connection, Trouble> {
     let mut connection = Connection::open(to, PATIENCE).map_err(|error| {
         Trouble::new(format!(
@@ -61,7 +61,7 @@ pub fn connect(to: SocketAddr, login: Option<&Login>) -> Result<Connection, Trou
     Ok(connection)
 }
 
-/// Sends AUTH, if there is a login. `to` names the node in messages.
+/// Sends AUTH if `login` is given. `to` names the node in error messages.
 pub fn log_in(
     connection: &mut Connection,
     to: &dyn Display,
@@ -77,7 +77,7 @@ pub fn log_in(
     }
 }
 
-/// Why a node does not let us in. What it says has no secrets in it.
+/// Converts a node's error reply into an error with a remedy. The reply contains no secrets.
 fn refused(at: &dyn Display, error: &str) -> Trouble {
     let code = error.split(' ').next().unwrap_or_default();
     Trouble::new(match code {
@@ -98,7 +98,7 @@ fn refused(at: &dyn Display, error: &str) -> Trouble {
     })
 }
 
-/// Asks a node for a text.
+/// Sends a command whose reply is a string.
 fn text(connection: &mut Connection, at: SocketAddr, words: &[&str]) -> Result<String, Trouble> {
     match connection.say(words) {
         Ok(Reply::Bulk(text) | Reply::Verbatim { text, .. }) => {
@@ -111,7 +111,8 @@ fn text(connection: &mut Connection, at: SocketAddr, words: &[&str]) -> Result<S
 }
 
 impl Captured {
-    /// Looks at the cluster of a node; it must be whole and well.
+    /// Reads the topology from the node at `at`. Fails unless the cluster is healthy and has no
+    /// open slots.
     pub fn of(at: SocketAddr, login: Option<&Login>) -> Result<Captured, Trouble> {
         let mut connection = connect(at, login)?;
         let info = text(&mut connection, at, &["CLUSTER", "INFO"])?;
@@ -141,7 +142,8 @@ impl Captured {
         Ok(Captured { members, current_epoch: current_epoch.unwrap_or(0), version })
     }
 
-    /// Whether a lesson's stage is there: its masters, each with as many replicas at least.
+    /// Checks that the cluster fits a lesson's stage: the same number of masters, each with at
+    /// least as many replicas.
     pub fn must_have(&self, stage: &Stage) -> Result<(), Trouble> {
         let masters: Vec<usize> = (0..self.members.len())
             .filter(|&index| !self.members[index].slots.is_empty())
@@ -224,17 +226,17 @@ fn member(
     Ok(Member { port, place, hosts, id: row.id, master, config_epoch, slots })
 }
 
-/// By what a cluster tells its clients of nodes (`cluster-preferred-endpoint-type`).
+/// The endpoint type that a cluster advertises to clients (`cluster-preferred-endpoint-type`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Prefers {
     Ip,
     Hostname,
-    /// By ports alone: clients stay with the host that they know.
+    /// `unknown-endpoint`: only ports are advertised, and clients keep the host they connected to.
     AskedHost,
 }
 
 impl Prefers {
-    /// From the first node in the reply of CLUSTER SLOTS.
+    /// Infers the endpoint type from the first node in a CLUSTER SLOTS reply.
     fn read(slots: &Reply) -> Prefers {
         let first = |reply: &Reply, index: usize| match reply {
             Reply::Array(items) => items.get(index).cloned(),
@@ -251,7 +253,8 @@ impl Prefers {
         }
     }
 
-    /// An endpoint with the host that clients are to use: the address, if there is no hostname.
+    /// Sets the endpoint's host to the one that clients should use, falling back to the IP if there
+    /// is no hostname.
     fn choose(self, endpoint: Endpoint) -> Endpoint {
         let host = match self {
             Prefers::Hostname if !endpoint.hostname.is_empty() => endpoint.hostname.clone(),

@@ -1,7 +1,8 @@
-//! A cluster that was founded a moment ago.
+//! Waits for a newly created cluster to list all its replicas.
 //!
-//! A node leaves a replica out of CLUSTER SLOTS until it has heard of that replica's offset, which
-//! takes up to ten seconds if nobody writes. The simulated twin is past that, so we wait for it.
+//! A node omits a replica from CLUSTER SLOTS until it has seen that replica's replication offset,
+//! which takes up to ten seconds without writes. The simulated twin is past that point, so the real
+//! cluster must catch up.
 
 use std::collections::BTreeSet;
 use std::thread;
@@ -11,11 +12,11 @@ use hashslot_core::data::Reply;
 
 use crate::live::call::Connection;
 
-/// Who is not listed after this long will not be: the comparison then tells of it.
+/// How long to wait. A node that is still unlisted then shows up as a difference in the comparison.
 const PATIENCE: Duration = Duration::from_secs(25);
 const POLL: Duration = Duration::from_millis(100);
 
-/// Waits until each of these nodes lists so many in its CLUSTER SLOTS.
+/// Waits until every node lists at least `count` nodes in CLUSTER SLOTS, or until the timeout.
 pub fn wait_until_listed(nodes: &mut [Connection], count: usize) {
     let begun = Instant::now();
     let mut lists_all = |node: &mut Connection| match node.say(&["CLUSTER", "SLOTS"]) {
@@ -27,8 +28,8 @@ pub fn wait_until_listed(nodes: &mut [Connection], count: usize) {
     }
 }
 
-/// How many nodes a reply of CLUSTER SLOTS names: `[first, last, node, node, ...]` for each run of
-/// slots, and each node as `[host, port, id, ...]`.
+/// Counts the distinct nodes in a CLUSTER SLOTS reply: `[first, last, node, node, ...]` for each
+/// slot range, with each node as `[host, port, id, ...]`.
 fn listed(slots: &Reply) -> usize {
     let parts = |reply: &Reply| match reply {
         Reply::Array(parts) => parts.clone(),

@@ -1,8 +1,8 @@
-//! Keys of a lesson on a cluster that has keys of its own: `hs:` and the slot stays.
+//! Namespaces a lesson's keys on an existing cluster with the prefix `hs:`, preserving their slots.
 //!
-//! The problem: a lesson writes `user:1`, and so may whoever owns the cluster. The idea: a key gets
-//! a name that nobody else uses, with the same slot, since the slot is what lessons are about. A
-//! key without a tag becomes its own tag, `hs:{user:1}`; one with a tag is only put behind `hs:`.
+//! A lesson writes `user:1`, and so may the cluster's owner. So each key gets a distinct name in
+//! the same slot, since lessons are about slots. A key without a hash tag becomes its own tag,
+//! `hs:{user:1}`; a key with a tag only gets the prefix.
 
 use std::collections::BTreeMap;
 
@@ -11,10 +11,10 @@ use hashslot_core::words::{quote_arg, slot_of_key};
 
 use crate::live::Trouble;
 
-/// What stands before every key that is ours.
+/// The prefix of every key that a lesson uses on the cluster.
 const LEAD: &[u8] = b"hs:";
 
-/// The keys of a lesson, and what they are called on the cluster.
+/// The two-way mapping between a lesson's keys and their names on the cluster.
 #[derive(Clone, Debug, Default)]
 pub struct Keys {
     to_real: BTreeMap<Bytes, Bytes>,
@@ -22,7 +22,8 @@ pub struct Keys {
 }
 
 impl Keys {
-    /// Gives a key its name on the cluster, if there is one that keeps its slot.
+    /// Registers a lesson key. Fails if no renaming keeps its slot, or if the new name collides
+    /// with another key's.
     pub fn add(&mut self, key: &Bytes) -> Result<(), Trouble> {
         if self.to_real.contains_key(key) {
             return Ok(());
@@ -47,23 +48,23 @@ impl Keys {
         Ok(())
     }
 
-    /// What a key is called on the cluster.
+    /// Returns the cluster's name for a lesson key.
     pub fn real(&self, key: &Bytes) -> Option<&Bytes> {
         self.to_real.get(key)
     }
 
-    /// What the lesson calls a key of the cluster, if it is one of its own.
+    /// Returns the lesson's name for a cluster key, or `None` if the key is not the lesson's.
     pub fn in_lesson(&self, real: &Bytes) -> Option<&Bytes> {
         self.to_lesson.get(real)
     }
 
-    /// All keys that the lesson may write, as they are called on the cluster.
+    /// Returns the cluster names of all keys that the lesson may write.
     pub fn all_real(&self) -> impl Iterator<Item = &Bytes> {
         self.to_lesson.keys()
     }
 }
 
-/// The other name of a key, if there is one in the same slot.
+/// Returns the prefixed name of a key, or `None` if that would change its slot.
 fn renamed(key: &[u8]) -> Option<Bytes> {
     let has_tag = hashslot_core::words::hash_tag(key).len() < key.len();
     let real = match has_tag {

@@ -1,4 +1,4 @@
-//! A user's name and password, which are never shown.
+//! Credentials for a real server, which are never printed.
 
 use std::env;
 use std::io::{self, Read, Write};
@@ -15,22 +15,24 @@ const USER: &str = "HASHSLOT_USER";
 const PASSWORD: &str = "HASHSLOT_PASSWORD";
 const REDIS_CLI: &str = "REDISCLI_AUTH";
 
-/// How to log in. It has no way to be printed.
+/// A user name and password. Deliberately implements neither `Display` nor `Debug`.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Login {
     user: Option<String>,
     password: String,
-    /// It comes from the variable of redis-cli, which may be meant for another server.
+    /// Whether the password came from `REDISCLI_AUTH`, which may be meant for another server.
     is_ambient: bool,
 }
 
 impl Login {
-    /// From a file, or else from the environment; nothing if neither has a password.
+    /// Reads the password from `file`, or else from the environment. Returns `None` if neither has
+    /// one, and fails if only a user is set.
     pub fn find(file: Option<&Path>) -> Result<Option<Login>, Trouble> {
         Login::resolve(file, None, None)
     }
 
-    /// The same, but credentials in the URL of a server go before those of the environment.
+    /// Like [`Login::find`], but credentials in the server's URL take precedence over the
+    /// environment.
     pub fn of(file: Option<&Path>, address: &Address) -> Result<Option<Login>, Trouble> {
         Login::resolve(file, address.user.clone(), address.password.clone())
     }
@@ -60,7 +62,7 @@ impl Login {
         *reply == Reply::ok() || self.is_ambient && needs_none
     }
 
-    /// Logs in on a connection that is new.
+    /// Authenticates a new connection, reading no further than the reply to AUTH.
     pub fn enter(&self, stream: &mut TcpStream) -> io::Result<()> {
         let words: Vec<Bytes> =
             self.words().iter().map(|word| Bytes::copy_from_slice(word.as_bytes())).collect();
@@ -78,7 +80,7 @@ impl Login {
         }
     }
 
-    /// The words of the command that logs in.
+    /// Returns the arguments of the AUTH command.
     pub fn words(&self) -> Vec<&str> {
         let user = self.user.as_deref();
         ["AUTH"].into_iter().chain(user).chain([&self.password[..]]).collect()

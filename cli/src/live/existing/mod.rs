@@ -1,10 +1,10 @@
-//! A cluster that exists already and belongs to somebody else.
+//! Runs lessons on an existing cluster that hashslot did not start.
 //!
-//! The problem: a lesson on a cluster that is in use must leave it as it was. The idea: only a
-//! reviewed list of commands is sent (`permit`), keys get names of their own in the same slots
-//! (`keys`), and these are removed at the end. All of the lesson is checked before anything is
-//! sent. `capture` looks what the cluster is like, `fresh` lets a new one come to rest, `twin`
-//! simulates one of that shape, `tongue` translates, `login` keeps the password to itself.
+//! A lesson must leave a cluster that is in use as it was. So only an allow-list of reviewed
+//! commands is sent, and keys are renamed within their slots and deleted at the end. The whole
+//! lesson is checked before anything is sent. The cluster's topology is captured, a simulated twin
+//! of the same shape is built for comparison, and addresses, IDs and keys are translated in both
+//! directions.
 
 mod capture;
 mod fresh;
@@ -43,10 +43,10 @@ use super::{Endpoint, LogLine, Trouble};
 use crate::compare::Stage;
 use crate::errln;
 
-/// As many redirects are followed to remove a key.
+/// Maximum number of redirects followed to check or delete a key.
 const REDIRECTS_MAX: usize = 5;
 
-/// A cluster that is there, as a lesson is played on it. The lesson's keys go when it is dropped.
+/// An existing cluster on which a lesson runs. Dropping it deletes the lesson's keys.
 pub struct Existing {
     captured: Captured,
     translator: Translator,
@@ -59,8 +59,9 @@ pub struct Existing {
 }
 
 impl Existing {
-    /// Gets a cluster ready for these lines of a lesson, or says why they cannot be played on it.
-    /// The nodes of `namesakes` have the ids that the lesson has for them.
+    /// Checks that `lines` may run on the cluster, and that the keys they use are free. `allowed`
+    /// lists the permitted kinds of cluster change. The nodes of `namesakes` supply the lesson's
+    /// node IDs.
     pub fn open(
         captured: Captured,
         login: Option<Login>,
@@ -103,7 +104,7 @@ impl Existing {
         Ok(existing)
     }
 
-    /// None of the names that the lesson's keys get may be taken.
+    /// Fails if any of the lesson's renamed keys already exists.
     fn must_be_free(&mut self) -> Result<(), Trouble> {
         let keys: Vec<Bytes> = self.translator.keys().all_real().cloned().collect();
         for key in keys {
@@ -125,7 +126,7 @@ impl Existing {
         Ok(())
     }
 
-    /// Sends a command about a key to whoever serves it now.
+    /// Sends a single-key command to the node that serves the key, following MOVED and ASK.
     fn about_key(&mut self, command: &str, key: &Bytes) -> Option<Reply> {
         let mut at = self.captured.members.first()?.place;
         let mut asking = false;
@@ -267,7 +268,7 @@ impl Drop for Existing {
     }
 }
 
-/// The keys of a call.
+/// Returns the key arguments of a command.
 fn keys_of(args: &[Bytes]) -> Vec<Bytes> {
     let name = permit::name_of(args);
     let spec = specs().find(|spec| spec.name == name);

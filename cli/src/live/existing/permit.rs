@@ -1,9 +1,9 @@
-//! What may be sent to a cluster that is not ours.
+//! The allow-list of commands for an existing cluster.
 //!
-//! A list that was gone through command by command: what is on it reads or writes only the keys
-//! that it names, or asks about the cluster. What changes the cluster needs the leave of whoever
-//! plays the lesson, kind by kind. What is not on it is never sent: it would reach keys, clients or
-//! settings of others (FLUSHALL, KEYS, PUBLISH, CONFIG), or end processes.
+//! Each command on the list was reviewed: it reads or writes only the keys it names, or queries the
+//! cluster. Commands that change the cluster need the user's permission, by category. Anything else
+//! is never sent, since it could affect other users' keys, clients or settings (FLUSHALL, KEYS,
+//! PUBLISH, CONFIG), or end processes.
 
 use bytes::Bytes;
 use hashslot_core::node::specs;
@@ -12,16 +12,16 @@ use hashslot_core::world::step::{Line, Step};
 
 use crate::live::Trouble;
 
-/// What a person may allow.
+/// A category of cluster changes that the user can permit with `--allow-faults`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Fault {
-    /// CLUSTER FAILOVER: masters and replicas change their roles.
+    /// CLUSTER FAILOVER: a master and its replica swap roles.
     Failover,
-    /// Slots are opened, moved, given and taken.
+    /// Assigning, removing and migrating slots.
     Slots,
-    /// Nodes are met, forgotten, and made replicas.
+    /// CLUSTER MEET, FORGET and REPLICATE.
     Membership,
-    /// Clients of a node wait.
+    /// CLIENT PAUSE and UNPAUSE.
     Pause,
 }
 
@@ -51,7 +51,7 @@ impl std::str::FromStr for Fault {
     }
 }
 
-/// Commands that are always sent.
+/// Commands that are always allowed.
 const FREE: &[&str] = &[
     "append",
     "asking",
@@ -111,7 +111,7 @@ const FREE: &[&str] = &[
     "watch",
 ];
 
-/// Commands that need leave, and which.
+/// Commands that need permission, each with its category.
 const ALLOWED: &[(&str, Fault)] = &[
     ("cluster|failover", Fault::Failover),
     ("cluster|setslot", Fault::Slots),
@@ -128,7 +128,7 @@ const ALLOWED: &[(&str, Fault)] = &[
     ("client|unpause", Fault::Pause),
 ];
 
-/// Whether a line may be done; if not, why, and what would make it so.
+/// Checks whether a line may run. The error gives the reason and the remedy.
 pub fn check(line: &Line, allowed: &[Fault]) -> Result<(), Trouble> {
     match line {
         Line::Step(Step::Command { args, .. }) => check_call(args, allowed),
@@ -162,7 +162,7 @@ fn check_call(args: &[Bytes], allowed: &[Fault]) -> Result<(), Trouble> {
     }
 }
 
-/// The name of a call's command as tables have it: `get`, `cluster|nodes`.
+/// Returns a command's name as in the command table: `get`, `cluster|nodes`.
 pub fn name_of(args: &[Bytes]) -> String {
     let word = |index: usize| {
         let word = args.get(index).map(|word| String::from_utf8_lossy(word).to_ascii_lowercase());

@@ -1,9 +1,9 @@
-//! The names of a cluster that exists already, and those of the lesson.
+//! Translates addresses, node IDs and keys between an existing cluster and the lesson.
 //!
-//! Its nodes have any addresses and ports, so an address is translated with its port, wherever both
-//! stand: joined by a colon, side by side, or as two fields. A cluster may speak of one node by its
-//! address, by a hostname, or by its port alone. What it says of hostnames beside the address is
-//! left out, since no node of a lesson has one.
+//! The nodes have arbitrary hosts and ports, so a host is always translated together with its port:
+//! joined by a colon, as adjacent elements, or as two fields. A cluster may refer to a node by IP
+//! address, by hostname, or by port alone. Extra hostname metadata is dropped, since lesson nodes
+//! have none.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -20,7 +20,7 @@ use super::permit::name_of;
 use crate::live::tongue::Tongue;
 use crate::live::{Endpoint, Names};
 
-/// What nodes and keys are called on both sides.
+/// The mapping of nodes and keys between an existing cluster and the lesson.
 #[derive(Default)]
 pub struct Translator {
     nodes: BTreeMap<Port, Known>,
@@ -28,7 +28,7 @@ pub struct Translator {
     keys: Keys,
 }
 
-/// Where a node is, and by which hosts the cluster speaks of it.
+/// A node's real address, and the hosts by which the cluster refers to it.
 struct Known {
     place: SocketAddr,
     hosts: Vec<String>,
@@ -65,7 +65,8 @@ impl Translator {
         self.nodes.keys().copied()
     }
 
-    /// The node of which the cluster speaks so. Without a host it is the only one with this port.
+    /// Returns the lesson port of the only node that matches `host` and `port`. An empty host
+    /// matches any.
     pub fn node_at(&self, host: &str, port: u16) -> Option<Port> {
         let is_meant = |known: &Known| {
             known.place.port() == port
@@ -76,13 +77,13 @@ impl Translator {
         found.next().is_none().then_some(*node)
     }
 
-    /// The same for two texts, where a host must be there.
+    /// Like [`Translator::node_at`], but parses the port and requires a non-empty host.
     fn port_of(&self, host: &str, port: &str) -> Option<Port> {
         let port = port.parse().ok()?;
         if host.is_empty() { None } else { self.node_at(host, port) }
     }
 
-    /// A text in the names of the lesson.
+    /// Rewrites the real node IDs and addresses in a text to those of the lesson.
     pub fn text(&self, text: &str) -> String {
         let text = self.ids.text_to_script(text.as_bytes()).into_owned();
         let mut lines: Vec<String> = text.split('\n').map(|line| self.line(line)).collect();
@@ -90,7 +91,7 @@ impl Translator {
         lines.join("\n")
     }
 
-    /// A line with every endpoint of a node replaced.
+    /// Rewrites every node endpoint in one line.
     fn line(&self, line: &str) -> String {
         let word = |word: &str| {
             let end = word.trim_end_matches('\r');
@@ -98,7 +99,8 @@ impl Translator {
             let port = self.node_at(&written.host, written.port)?.number();
             let bus = written.bus_port.map(|_| format!("@{}", port + 10_000)).unwrap_or_default();
             let rest = &word[end.len()..];
-            // In CLUSTER NODES an empty host is an address that the node has not heard yet.
+            // In CLUSTER NODES, an empty host means that the node has not yet learned its own
+            // address.
             let is_unknown = written.host.is_empty() && written.bus_port.is_some();
             let host = if is_unknown { String::new() } else { Ipv4Addr::LOCALHOST.to_string() };
             Some(format!("{host}:{port}{bus}{rest}"))
@@ -107,7 +109,7 @@ impl Translator {
         words.collect::<Vec<_>>().join(" ")
     }
 
-    /// `master_host:IP` and `master_port:PORT`, which INFO has on two lines.
+    /// Rewrites `master_host:IP` and `master_port:PORT`, which INFO prints on two lines.
     fn fields_of_info(&self, lines: &mut [String]) {
         let field = |line: &str, name: &str| line.trim_end().strip_prefix(name).map(str::to_owned);
         for index in 1..lines.len() {
@@ -141,7 +143,8 @@ impl Translator {
         items.into_iter().map(|item| self.reply_to_script(item)).collect()
     }
 
-    /// A host and its port in a list: side by side, or as fields with names.
+    /// Rewrites the host and port pairs in an array reply, whether adjacent elements or named
+    /// fields.
     fn places_in(&self, items: &mut Vec<Reply>) {
         for index in 1..items.len() {
             let (host, port) = (text_of(&items[index - 1]), text_of(&items[index]));
@@ -154,8 +157,8 @@ impl Translator {
         self.node_of_shards(items);
     }
 
-    /// A node in the reply of CLUSTER SLOTS: host, port, id, and what else is known of it. The host
-    /// may be null, which means the one that was asked, or an address that is not known yet.
+    /// Rewrites a node entry of CLUSTER SLOTS: host, port, ID and metadata. The host may be null
+    /// (the queried host) or empty (not yet known).
     fn node_of_slots(&self, items: &mut [Reply]) {
         let [host, Reply::Integer(port), Reply::Bulk(_), Reply::Array(more)] = items else {
             return;
@@ -174,7 +177,7 @@ impl Translator {
         }
     }
 
-    /// A node in the reply of CLUSTER SHARDS: names and values.
+    /// Rewrites a node entry of CLUSTER SHARDS, a flat key/value array.
     fn node_of_shards(&self, items: &mut Vec<Reply>) {
         let at = |name: &'static str| items.iter().position(|item| *item == Reply::bulk(name));
         let (Some(ip), Some(port)) = (at("ip"), at("port")) else { return };
@@ -251,7 +254,7 @@ fn text_of(reply: &Reply) -> String {
     }
 }
 
-/// A text as the same kind of reply.
+/// Converts `text` to an integer reply if `reply` is one, and to a bulk string otherwise.
 fn like(reply: &Reply, text: &str) -> Reply {
     match reply {
         Reply::Integer(_) => Reply::Integer(text.parse().unwrap_or(0)),

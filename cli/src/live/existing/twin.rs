@@ -1,6 +1,6 @@
-//! A simulated cluster of the shape of one that exists already.
+//! Builds a simulated cluster with the topology of an existing one.
 //!
-//! It forms by the same commands that form every other one: slots, epochs, MEET, REPLICATE.
+//! It is formed with the usual commands: slots, epochs, MEET, REPLICATE.
 
 use hashslot_core::data::Reply;
 use hashslot_core::node::{Belief, Linked, Opinion, Role};
@@ -12,14 +12,15 @@ use hashslot_core::world::{Level, Setup, Trace, World};
 
 use super::capture::{Captured, Member};
 
-/// How long the nodes may take to find together.
+/// The timeout for each phase of forming the cluster, in simulated time.
 const WITHIN: Span = Span::from_secs(300);
 const POLL: Span = Span::from_millis(100);
-/// How long it takes until the offsets of all replicas have been told about.
+/// How long it takes until the replication offsets of all replicas are known to all nodes.
 const OFFSETS: Span = Span::from_secs(25);
 
 impl Captured {
-    /// The cluster with a seed; nothing if it does not form.
+    /// Builds a simulated cluster with this topology from `setup`. Returns `None` if it does not
+    /// form.
     pub fn twin(&self, setup: Setup) -> Option<World> {
         let nodes = u16::try_from(self.members.len()).ok()?;
         let setup = Setup { masters: 0, replicas: 0, empty: nodes, ..setup };
@@ -30,7 +31,7 @@ impl Captured {
             form.join(index, &self.members[index], self.epoch_of(index), masters[0])?;
         }
         form.wait(Form::is_one)?;
-        // One after the other: two nodes without an epoch would quarrel about it.
+        // Join them one at a time: two nodes without a config epoch would cause an epoch collision.
         for (count, &index) in followers.iter().enumerate() {
             let member = &self.members[index];
             form.join(index, member, self.epoch_of(index), masters[0])?;
@@ -43,8 +44,8 @@ impl Captured {
         form.is_settled().then_some(form.world)
     }
 
-    /// The epoch that a node begins with: its own if it is a master. The first replica has the
-    /// current one, so that all hear of it.
+    /// Returns a node's initial config epoch. A master keeps its own; the first replica gets the
+    /// current epoch if that is higher than all others, so that it spreads to every node.
     fn epoch_of(&self, index: usize) -> Option<u64> {
         let member = &self.members[index];
         let first = self.members.iter().position(|member| member.master.is_some());
@@ -66,12 +67,12 @@ fn node(index: usize) -> ActorId {
 struct Form {
     world: World,
     trace: Trace,
-    /// How many nodes belong to the cluster; who does is known to its first one.
+    /// The number of nodes that have joined the cluster so far.
     joined: usize,
 }
 
 impl Form {
-    /// Has a node with its slots and its epoch meet the first one.
+    /// Assigns a node its slots and epoch, and makes it MEET node `first`.
     fn join(
         &mut self,
         index: usize,
@@ -94,7 +95,7 @@ impl Form {
         self.order(node(index), &["CLUSTER", "MEET", "127.0.0.1", &port])
     }
 
-    /// Whether all that have joined know each other.
+    /// Whether all joined nodes know each other and are connected.
     fn is_one(&self) -> bool {
         let knows_all = |server: &&Server| {
             let beliefs = || server.node.beliefs();
@@ -105,7 +106,7 @@ impl Form {
         servers.filter(|server| knows_all(server)).count() == self.joined
     }
 
-    /// Whether all that have joined know so many replicas, which are connected.
+    /// Whether all joined nodes know `count` replicas, and these are connected to their masters.
     fn has_replicas(&self, count: usize) -> bool {
         let is_replica = |one: &Belief| one.role != Role::Master;
         let knows = |server: &Server| server.node.beliefs().filter(is_replica).count() == count;

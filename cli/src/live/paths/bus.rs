@@ -1,16 +1,16 @@
-//! Messages of the real bus, as far as a proxy has to know them: how long, and of which type.
+//! Framing of real cluster bus messages: only their length and type, as the proxy needs.
 
 use bytes::{Buf, Bytes, BytesMut};
 use hashslot_core::world::step::MessageKind;
 
-/// Where a header has the length of the whole message, and its type.
+/// The offset of the total length in a bus message header.
 const LENGTH_AT: usize = 4;
 const TYPE_AT: usize = 12;
 const HEAD: usize = TYPE_AT + 2;
 const SIGNATURE: &[u8] = b"RCmb";
 
-/// The number of a bus message's type (Redis 7.0, `cluster.h: CLUSTERMSG_TYPE_*`); the replication
-/// stream is none.
+/// Returns the wire number of a bus message type (Redis 7.0, `cluster.h: CLUSTERMSG_TYPE_*`);
+/// `None` for the replication stream.
 pub fn packet_type(kind: MessageKind) -> Option<u16> {
     match kind {
         MessageKind::Ping => Some(0),
@@ -27,17 +27,17 @@ pub fn packet_type(kind: MessageKind) -> Option<u16> {
     }
 }
 
-/// What a stream is made of.
+/// A unit of proxied traffic.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Piece {
-    /// A whole message of the bus and its type.
+    /// A complete bus message and its type number.
     Message { number: u16, bytes: Bytes },
-    /// Bytes that have no frame.
+    /// Unframed bytes.
     Plain(Bytes),
 }
 
-/// Takes the next message off a stream of the bus, if it is there as a whole. What does not look
-/// like one is taken as it is: it is not for us to judge.
+/// Splits the next complete bus message off `stream`; `None` if more bytes are needed. Data that is
+/// not a bus message is passed through unframed.
 pub fn take_message(stream: &mut BytesMut) -> Option<Piece> {
     if stream.len() < HEAD {
         return None;

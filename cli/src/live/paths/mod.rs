@@ -1,21 +1,18 @@
-//! Paths between nodes that are slow, lossy, or lose messages of one kind.
+//! Fault injection on links between real nodes: latency, loss, and dropping bus messages by type.
 //!
-//! The problem: a kernel without netem delivers at once or not at all, and Redis's own filter holds
-//! one type of message per receiver, whoever sends. The idea: connections between two nodes take a
-//! detour over a proxy of ours, which gets their bytes when they are due. nftables sends a new
-//! connection from one node to the ports of another to a listener at the first one's own address,
-//! in its own network; the proxy goes on to the second one from there, so that the second sees the
-//! address that it expects. On the bus, it reads whole messages and the type that each one has.
+//! Without netem, the kernel delivers at once or not at all, and Redis's own packet filter drops
+//! only one message type per receiver, from any sender. So connections between two nodes are
+//! redirected through a proxy that delivers their bytes when they are due. nftables redirects a
+//! node's new connections to a listener on that node's own address, in its own network namespace.
+//! The proxy connects to the peer from there, so the peer sees the expected source address. On the
+//! bus, the proxy reads whole messages and their types.
 //!
-//! - A detour is made when a path is first bad, in both directions, since each node opens a
-//!   connection to the other and is answered on it. Connections that are there do not take it:
-//!   they are broken once, and Redis opens new ones.
-//! - Loss is delay, as everywhere in TCP: what is lost is sent again after 200 ms, then after twice
-//!   as long each time, and all that comes behind it waits.
-//! - A path that has healed keeps its detour, without any delay: nothing is broken a second time.
-//!
-//! `weather` is how good each path is, `proxy` a node's proxy, `pump` one direction of a
-//! connection, `bus` the framing of messages, `tuples` finds the connections that are to be broken.
+//! - A link is redirected when it is first impaired, in both directions, since each node opens a
+//!   connection to the other and gets replies on it. Existing connections bypass the redirect, so
+//!   they are reset once and Redis reconnects.
+//! - Loss appears as delay, as always in TCP: a lost chunk is retransmitted after 200 ms, doubling
+//!   each time, and blocks everything behind it.
+//! - A healed link stays redirected, with no delay, so connections are not reset a second time.
 
 mod bus;
 mod proxy;
@@ -39,44 +36,45 @@ pub use proxy::OWN_PORTS;
 use proxy::Proxy;
 use weather::Weather;
 
-/// How far the bus port lies above the client port.
+/// The offset of the bus port from the client port.
 const BUS_PORT_DISTANCE: u16 = 10_000;
 
-/// A node as a path knows it.
+/// One end of a link: a node's port, IP address and network namespace.
 #[derive(Clone, Debug)]
 pub struct End {
     pub port: Port,
     pub ip: Ipv4Addr,
-    /// The network in which it lives, if it is not that of this machine.
+    /// The node's network namespace; `None` for the host's.
     pub namespace: Option<PathBuf>,
 }
 
-/// The proxies of a cluster, and how good its paths are.
+/// The proxies of a cluster and the conditions of its links.
 #[derive(Default)]
 pub struct Paths {
     weather: Arc<Weather>,
     proxies: BTreeMap<Port, Proxy>,
-    /// Pairs of nodes whose connections take a detour, the lower one first.
+    /// The pairs of nodes whose connections are redirected, lower port first.
     detours: BTreeSet<(Port, Port)>,
 }
 
-/// A target on whose paths detours can be made.
+/// A backend whose links can be redirected through proxies to inject faults.
 pub trait Detours {
     fn end(&mut self, port: Port) -> Result<End, Trouble>;
 
-    /// The rules that hold where a node lives.
+    /// Returns the firewall of the node's network namespace.
     fn firewall(&mut self, port: Port) -> Result<&mut Firewall, Trouble>;
 
     fn paths(&mut self) -> &mut Paths;
 
-    /// What one node sends to another takes this long, and up to `jitter` longer.
+    /// Delays traffic from `from` to `to` by `latency`, plus a random time of up to `jitter`.
     fn slow_down(&mut self, from: Port, to: Port, latency: Span, jitter: Span) -> Verdict {
         self.detour(from, to)?;
         self.paths().weather.slow(from, to, latency, jitter);
         Ok(())
     }
 
-    /// So many of a hundred pieces are lost, and sent again.
+    /// Loses and retransmits `percent` percent of the chunks from `from` to `to`. Fails for 100 or
+    /// more.
     fn lose_some(&mut self, from: Port, to: Port, percent: u8) -> Verdict {
         if percent >= 100 {
             return Err(Trouble::new("a path that loses all is cut: lose at most 99 of a hundred"));
@@ -86,7 +84,7 @@ pub trait Detours {
         Ok(())
     }
 
-    /// Messages of one kind are lost.
+    /// Drops the bus messages of one type from `from` to `to`. Fails for the replication stream.
     fn drop_some(&mut self, kind: MessageKind, from: Port, to: Port) -> Verdict {
         let Some(number) = packet_type(kind) else {
             return Err(Trouble::new("on real nodes, you can drop only messages of the bus"));
@@ -96,7 +94,7 @@ pub trait Detours {
         Ok(())
     }
 
-    /// Breaks all connections between two nodes, each at what is next sent on it.
+    /// Resets all connections between two nodes, each on its next packet.
     fn break_connections(&mut self, one: Port, other: Port) -> Verdict {
         let (first, second) = (self.end(one)?, self.end(other)?);
         let mut found = tuples::between(&first, &second)?;
@@ -112,7 +110,7 @@ pub trait Detours {
         Ok(())
     }
 
-    /// Sends the connections between two nodes over our proxies, if they do not go there already.
+    /// Redirects the connections between two nodes through their proxies, unless they already are.
     fn detour(&mut self, one: Port, other: Port) -> Verdict {
         let pair = (one.min(other), one.max(other));
         if self.paths().detours.contains(&pair) {
@@ -125,10 +123,10 @@ pub trait Detours {
         Ok(())
     }
 
-    /// Leads the connections that one node opens to another over the proxy of the first.
+    /// Redirects the connections that `from` opens to `to` through the proxy of `from`.
     fn lead(&mut self, from: Port, to: Port) -> Verdict {
         let (source, sink) = (self.end(from)?, self.end(to)?);
-        // The rules first: if they cannot be made there is no need for a proxy.
+        // Create the firewall table first: if that fails, no proxy is needed.
         self.firewall(from)?.open()?;
         let paths = self.paths();
         if !paths.proxies.contains_key(&from) {
@@ -150,17 +148,17 @@ pub trait Detours {
 }
 
 impl Paths {
-    /// A path from one node to another is as good as any.
+    /// Removes latency and loss from the link from `from` to `to`.
     pub fn heal(&self, from: Port, to: Port) {
         self.weather.heal(from, to);
     }
 
-    /// All paths are fast, and lose nothing but kinds of messages.
+    /// Removes latency and loss from all links. Message type filters stay.
     pub fn heal_all(&self) {
         self.weather.heal_all();
     }
 
-    /// No kind of message is lost any more.
+    /// Clears the message type filters of all links.
     pub fn drop_none(&self) {
         self.weather.drop_none();
     }

@@ -1,8 +1,8 @@
-//! A node's proxy: it takes the connections that the node opens to others, and opens them itself.
+//! A per-node TCP proxy: accepts the node's outgoing connections and forwards them to its peers.
 //!
-//! It is one thread, which lives in the network of its node: a socket belongs to the network in
-//! which it was made. It opens connections from ports that no kernel chooses, by which the firewall
-//! tells them from those of the node.
+//! The proxy is one thread in the node's network namespace, since a socket belongs to the namespace
+//! it was created in. It connects from source ports outside the ephemeral range, so the firewall
+//! can distinguish its connections from the node's.
 
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
@@ -23,12 +23,12 @@ use super::pump::{Direction, pump};
 use super::weather::Weather;
 use crate::live::Trouble;
 
-/// The ports from which a proxy opens connections; a kernel takes those from 32768 to 60999.
+/// The source ports of proxy connections, above the kernel's ephemeral range of 32768 to 60999.
 pub const OWN_PORTS: Range<u16> = 61_000..65_000;
-/// How long opening a connection may take.
+/// The timeout for connecting to the peer.
 const PATIENCE: Duration = Duration::from_secs(10);
 
-/// A running proxy. It ends when this is dropped, and all connections over it.
+/// A running proxy. Dropping it stops the proxy and closes its connections.
 pub struct Proxy {
     from: Port,
     ip: Ipv4Addr,
@@ -37,7 +37,7 @@ pub struct Proxy {
     _end: oneshot::Sender<()>,
 }
 
-/// Where connections go that come to a listener.
+/// The forwarding target of one proxy listener.
 #[derive(Clone)]
 struct Route {
     out: Direction,
@@ -54,12 +54,12 @@ impl Proxy {
             Ok(runtime) => {
                 let is_heard = tell.send(Ok(runtime.handle().clone())).is_ok();
                 if is_heard {
-                    // The other half is dropped with the proxy.
+                    // Returns when the `Proxy`, which holds the sender, is dropped.
                     let _ = runtime.block_on(ended);
                 }
             }
             Err(error) => {
-                // Nobody waits for it if nobody hears of it.
+                // A failed send means that the caller is no longer waiting.
                 let _ = tell.send(Err(error));
             }
         };
@@ -75,7 +75,7 @@ impl Proxy {
         Ok(Proxy { from: of.port, ip: of.ip, weather, handle, _end: end })
     }
 
-    /// Takes connections to a place of another node; where it does.
+    /// Starts a listener that forwards to `sink` on node `to`, and returns the listener's address.
     pub fn listen(
         &self,
         to: Port,
@@ -87,11 +87,11 @@ impl Proxy {
         let route = Route { out, source: self.ip, sink };
         let (tell, told) = mpsc::channel();
         let ip = self.ip;
-        // It is bound on the thread that lives in the right network.
+        // Bind on the proxy's thread, which is in the node's network namespace.
         self.handle.spawn(async move {
             match bind(ip).await {
                 Ok((listener, place)) => {
-                    // Without a listener nobody waits for the place.
+                    // A failed send means that the caller is no longer waiting.
                     let _ = tell.send(Ok(place));
                     accept(listener, route).await;
                 }
@@ -105,7 +105,7 @@ impl Proxy {
     }
 }
 
-/// A runtime in a network.
+/// Enters the network namespace, if any, and builds a runtime on the current thread.
 fn settle(namespace: Option<&Path>) -> io::Result<Runtime> {
     if let Some(namespace) = namespace {
         enter(namespace)?;
@@ -113,7 +113,7 @@ fn settle(namespace: Option<&Path>) -> io::Result<Runtime> {
     Builder::new_current_thread().enable_all().build()
 }
 
-/// This thread's sockets belong to that network from now on.
+/// Moves the current thread into a network namespace.
 #[cfg(target_os = "linux")]
 fn enter(namespace: &Path) -> io::Result<()> {
     use std::fs::File;
@@ -144,11 +144,11 @@ async fn accept(listener: TcpListener, route: Route) {
     }
 }
 
-/// The life of a connection: both of its directions.
+/// Forwards one accepted connection in both directions until it closes.
 async fn carry(near: TcpStream, route: Route) {
     let opened = tokio::time::timeout(PATIENCE, open(route.source, route.sink)).await;
     let Ok(Ok(far)) = opened else {
-        // Whoever is not there refuses; all that can be done now is to break what was accepted.
+        // The connection is already accepted, so a reset is the closest thing to a refusal.
         let _ = near.set_zero_linger();
         return;
     };
@@ -158,7 +158,7 @@ async fn carry(near: TcpStream, route: Route) {
     tokio::join!(pump(out, near_in, far_out), pump(back, far_in, near_out));
 }
 
-/// Opens a connection from a port of our own.
+/// Connects to `sink` from the first free port in [`OWN_PORTS`].
 async fn open(source: Ipv4Addr, sink: SocketAddrV4) -> io::Result<TcpStream> {
     let mut error = io::ErrorKind::AddrInUse.into();
     for port in OWN_PORTS {

@@ -1,4 +1,4 @@
-//! One direction of a connection: bytes come in, wait until they are due, and go out in order.
+//! One direction of a proxied connection: reads bytes, delays them, and writes them in order.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,14 +14,14 @@ use tokio::time::{Instant, sleep_until};
 use super::bus::{Piece, take_message};
 use super::weather::{Sky, Weather};
 
-/// After how long what is lost is sent again, at first; then after twice as long each time.
+/// The initial retransmission timeout, which doubles with each loss.
 const RESEND: Duration = Duration::from_millis(200);
 const RESENDS_MAX: u32 = 10;
-/// So many pieces are under way before the sender has to wait.
+/// Maximum number of frames in flight before the sender is blocked.
 const UNDER_WAY_MAX: usize = 4_096;
 const CHUNK: usize = 16 * 1024;
 
-/// Whose bytes these are, and how good their path is.
+/// One direction of a link, with access to its conditions.
 #[derive(Clone)]
 pub struct Direction {
     pub weather: Arc<Weather>,
@@ -30,13 +30,13 @@ pub struct Direction {
     pub is_bus: bool,
 }
 
-/// Bytes on their way.
+/// Bytes in flight and their delivery time.
 struct Parcel {
     due: Instant,
     bytes: Bytes,
 }
 
-/// Carries bytes until either side ends.
+/// Forwards bytes from `input` to `output` under the link's conditions, until either side closes.
 pub async fn pump(direction: Direction, input: OwnedReadHalf, output: OwnedWriteHalf) {
     let (send, receive) = channel(UNDER_WAY_MAX);
     tokio::join!(take_in(direction, input, send), give_out(receive, output));
@@ -56,7 +56,7 @@ async fn take_in(direction: Direction, mut input: OwnedReadHalf, send: Sender<Pa
         let sky = direction.weather.sky(direction.from, direction.to);
         while let Some(piece) = next(&mut stream, direction.is_bus) {
             let Some(bytes) = kept(piece, &sky) else { continue };
-            // Nothing overtakes what was sent before it.
+            // Preserve order: a frame is never due before its predecessor.
             due = due.max(Instant::now() + delay(&sky, &mut dice));
             if send.send(Parcel { due, bytes }).await.is_err() {
                 return;
@@ -72,7 +72,7 @@ async fn give_out(mut receive: Receiver<Parcel>, mut output: OwnedWriteHalf) {
             return;
         }
     }
-    // The end goes the way of the bytes; a side that is gone needs not be told.
+    // Propagate the end of the stream; the peer may already be gone.
     let _ = output.shutdown().await;
 }
 
@@ -84,7 +84,7 @@ fn next(stream: &mut BytesMut, is_bus: bool) -> Option<Piece> {
     }
 }
 
-/// The bytes of a piece that is not dropped.
+/// Returns a frame's bytes, or `None` if its message type is dropped.
 fn kept(piece: Piece, sky: &Sky) -> Option<Bytes> {
     match piece {
         Piece::Message { number, .. } if sky.dropped.contains(&number) => None,

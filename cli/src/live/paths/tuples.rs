@@ -1,4 +1,4 @@
-//! The connections between two nodes, as the kernel lists them.
+//! Lists the TCP connections between two nodes, from `/proc/net/tcp`.
 
 use std::fs;
 use std::net::{Ipv4Addr, SocketAddrV4};
@@ -7,13 +7,13 @@ use std::path::{Path, PathBuf};
 use super::End;
 use crate::live::Trouble;
 
-/// The two places of a connection.
+/// The local and remote addresses of a connection.
 pub type Tuple = (SocketAddrV4, SocketAddrV4);
 
-/// How the kernel writes that a connection is open.
+/// The state code of an established connection in `/proc/net/tcp`.
 const ESTABLISHED: &str = "01";
 
-/// The open connections that one node has with another, from the first one's side.
+/// Returns the established connections between two nodes, as seen from `one`.
 pub fn between(one: &End, other: &End) -> Result<Vec<Tuple>, Trouble> {
     let path = match &one.namespace {
         None => PathBuf::from("/proc/net/tcp"),
@@ -30,7 +30,7 @@ pub fn between(one: &End, other: &End) -> Result<Vec<Tuple>, Trouble> {
     Ok(all.filter(|(from, to)| *from.ip() == one.ip && *to.ip() == other.ip).collect())
 }
 
-/// The list of connections beside a namespace: `/proc/PID/net/tcp` for `/proc/PID/ns/net`.
+/// Returns the TCP table of a namespace: `/proc/PID/net/tcp` for `/proc/PID/ns/net`.
 fn list_beside(namespace: &Path) -> PathBuf {
     let process = namespace.ancestors().nth(2).unwrap_or(namespace);
     process.join("net/tcp")
@@ -42,7 +42,7 @@ fn read(line: &str) -> Option<Tuple> {
     (words.next()? == ESTABLISHED).then_some((from, to))
 }
 
-/// `0100007F:1B58`: an address as the machine has it in memory, and a port.
+/// Parses an address such as `0100007F:1B58`: the IP as a native-endian hex word, and a hex port.
 fn place(text: &str) -> Option<SocketAddrV4> {
     let (ip, port) = text.split_once(':')?;
     let ip = Ipv4Addr::from(u32::from_be(u32::from_str_radix(ip, 16).ok()?));

@@ -1,4 +1,4 @@
-//! How good each path is, in each of its directions.
+//! The conditions of each link, per direction.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -6,17 +6,17 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use hashslot_core::words::Span;
 use hashslot_core::world::step::Port;
 
-/// What may happen to what one node sends to another.
+/// The latency, loss and message filter of one direction of a link.
 #[derive(Clone, Debug, Default)]
 pub struct Sky {
     pub latency: Span,
     pub jitter: Span,
     pub loss_percent: u8,
-    /// The types of bus messages that are lost, as their headers have them.
+    /// The wire numbers of the bus message types to drop.
     pub dropped: BTreeSet<u16>,
 }
 
-/// All paths of a cluster. Those that are not there are good.
+/// The impairments of all links in a cluster. A link without an entry is unimpaired.
 #[derive(Debug, Default)]
 pub struct Weather {
     skies: Mutex<BTreeMap<(Port, Port), Sky>>,
@@ -41,7 +41,7 @@ impl Weather {
         self.skies().entry((from, to)).or_default().dropped.insert(number);
     }
 
-    /// Nothing is slow or lost from one node to another; what is dropped goes on to be.
+    /// Removes latency and loss from the link from `from` to `to`. Its message type filter stays.
     pub fn heal(&self, from: Port, to: Port) {
         if let Some(sky) = self.skies().get_mut(&(from, to)) {
             heal(sky);

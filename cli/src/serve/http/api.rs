@@ -1,6 +1,6 @@
-//! The interface for programs: `/api/...`, in JSON. `docs/serve.md` describes it.
+//! The JSON API under `/api/`, described in `docs/serve.md`.
 //!
-//! What is asked is computed from a copy of the session; what is done goes to the world's thread.
+//! Queries are computed from a snapshot of the session; actions are sent to the simulation thread.
 
 use axum::Json;
 use axum::body::Bytes;
@@ -33,22 +33,22 @@ pub async fn stage(State(world): State<World>) -> Result<Json<Stage>, Problem> {
     Ok(Json(view::stage(snapshot.session.world())))
 }
 
-/// Which events are wanted: from a position of the trace on, or else the last ones.
+/// The query of `/api/events`: events from trace position `since`, or else the most recent ones.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct EventsAsked {
     since: Option<usize>,
     limit: Option<usize>,
-    /// Also what is no news: every message.
+    /// Whether to include routine events, such as every message.
     #[serde(default)]
     all: bool,
 }
 
 #[derive(Debug, Serialize)]
 struct Events {
-    /// From where to ask on.
+    /// The value of `since` for the next request.
     next: usize,
-    /// What lies before was forgotten.
+    /// The oldest position still in the trace.
     first: usize,
     events: Vec<Told>,
 }
@@ -91,7 +91,7 @@ pub struct WhyAsked {
     position: usize,
 }
 
-/// The chain of causes of an event, itself first.
+/// `GET /api/why`: returns the causal chain of an event, starting with the event itself.
 pub async fn why(
     State(world): State<World>,
     asked: Result<Query<WhyAsked>, axum::extract::rejection::QueryRejection>,
@@ -126,7 +126,7 @@ struct Line {
     line: String,
 }
 
-/// Does a line, as a person would at the prompt.
+/// `POST /api/do`: runs a script line, as at the shell prompt.
 pub async fn perform(State(world): State<World>, body: Bytes) -> Answer {
     let Line { line } = read(&body, "send JSON such as {\"line\": \"$ kill 7000\"}")?;
     let printed = world.control.perform(line).await??;
@@ -141,7 +141,7 @@ struct ClockAsked {
     speed: Option<f64>,
 }
 
-/// Pauses the clock, lets it run, sets its speed.
+/// `POST /api/clock`: pauses or resumes the clock, or sets its speed.
 pub async fn clock(State(world): State<World>, body: Bytes) -> Answer {
     let asked: ClockAsked = read(&body, "send JSON such as {\"paused\": true, \"speed\": 2.0}")?;
     let percent = |times| speed_percent(times).map_err(|help| Problem::bad("no such speed", help));
@@ -155,7 +155,7 @@ fn read<T: for<'de> Deserialize<'de>>(body: &[u8], help: &str) -> Result<T, Prob
     serde_json::from_slice(body).map_err(|error| Problem::bad(error.to_string(), help))
 }
 
-/// The run so far as a text that `hashslot run` plays.
+/// `GET /api/run`: returns the run so far, in the format that `hashslot run` replays.
 pub async fn run(State(world): State<World>) -> Result<Response, Problem> {
     let session = world.control.look().await?.session;
     let text = session.save().map_err(|error| {
@@ -167,7 +167,7 @@ pub async fn run(State(world): State<World>) -> Result<Response, Problem> {
     Ok(([(header::CONTENT_TYPE, kind), (header::CONTENT_DISPOSITION, name)], text).into_response())
 }
 
-/// What there is no better place for.
+/// The 404 handler for unknown paths.
 pub async fn nothing() -> Problem {
     Problem::new(
         StatusCode::NOT_FOUND,

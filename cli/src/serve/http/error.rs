@@ -1,4 +1,4 @@
-//! What is answered to a request that cannot be fulfilled: JSON, with what to do.
+//! JSON error responses of the HTTP API.
 
 use std::fmt::{self, Display, Formatter};
 
@@ -10,7 +10,7 @@ use serde_json::json;
 use crate::serve::redis::control::Gone;
 use crate::serve::redis::status::Refused;
 
-/// What is wrong, and what would have been right.
+/// An API error: an HTTP status, a message and a help text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
     pub status: StatusCode,

@@ -1,13 +1,13 @@
-//! Who may speak to the page's server.
+//! Access control for the HTTP server.
 //!
-//! A page on the internet can make a browser send requests to this machine. Three rules keep it
-//! out, checked in this order:
-//! 1. *Host*: a name that somebody else's DNS leads here (DNS rebinding) is none of ours. An
-//!    address, `localhost` and the names of `--allow-host` are.
-//! 2. *Origin*: a request that a page makes must come from a page of ours; browsers say so for
-//!    WebSockets and for everything that changes something.
-//! 3. *Authorization*: where the nodes have a password, the page has the same one (Basic, any
-//!    user). The page's WebSocket may come with a ticket instead, which `worlds.json` brings.
+//! A web page on the internet can make a browser send requests to this machine. Three checks
+//! prevent that, in this order:
+//! 1. *Host*: only IP addresses, `localhost` and the names given with `--allow-host` are accepted,
+//!    to prevent DNS rebinding.
+//! 2. *Origin*: if present, it must match the host. Browsers send it for WebSockets and for every
+//!    state-changing request.
+//! 3. *Authorization*: if the nodes have a password, HTTP requires the same one (Basic, any user).
+//!    The web app's WebSocket may present a ticket instead, which is issued with `worlds.json`.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -23,7 +23,7 @@ use super::error::Problem;
 use super::ticket::Tickets;
 use super::{POLICY, World};
 
-/// What is let in.
+/// The access policy of the HTTP server: allowed host names and the password.
 #[derive(Clone, Debug, Default)]
 pub struct Guard {
     pub hosts: Vec<String>,
@@ -31,8 +31,8 @@ pub struct Guard {
     tickets: Arc<Tickets>,
 }
 
-/// Lets a request through or answers it, and puts the headers on the answer that hold a page to
-/// itself.
+/// Middleware that rejects unauthorized requests, issues tickets, and adds security headers to
+/// every response.
 pub async fn guard(State(world): State<World>, request: Request, next: Next) -> Response {
     let door = Door::of(request.uri().path());
     let checked = world.guard.check(request.headers(), door);
@@ -62,14 +62,14 @@ pub async fn guard(State(world): State<World>, request: Request, next: Next) -> 
     answer
 }
 
-/// What a request asks for, as far as it matters who asks.
+/// The class of a request path for access control.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Door {
-    /// It is open to all.
+    /// `/healthz`, which needs no password.
     Health,
-    /// The page's WebSocket: a ticket opens it, too.
+    /// `/live`, the web app's WebSocket, which also accepts a ticket.
     Live,
-    /// What the page asks for before it opens that: the answer brings a ticket.
+    /// `/worlds.json`, whose response issues a ticket.
     Offer,
     Other,
 }
@@ -90,12 +90,12 @@ fn text(headers: &HeaderMap, name: header::HeaderName) -> Option<&str> {
 }
 
 impl Guard {
-    /// With further names of this server, and the password if there is one.
+    /// Creates a guard with additional allowed host names and an optional password.
     pub fn new(hosts: Vec<String>, secret: Option<String>) -> Guard {
         Guard { hosts, secret, tickets: Arc::default() }
     }
 
-    /// A ticket for a page that was let in, where one is needed.
+    /// Returns a `Set-Cookie` value with a ticket, or `None` if no password is required.
     fn ticket(&self, headers: &HeaderMap) -> Option<HeaderValue> {
         self.secret.as_ref()?;
         let cookie = self.tickets.cookie(text(headers, header::HOST)?, Instant::now())?;
@@ -107,7 +107,7 @@ impl Guard {
         cookies.any(|cookies| self.tickets.admit(cookies, host, Instant::now()))
     }
 
-    /// Whether an ordinary request may be answered.
+    /// Checks the Host, Origin and Authorization headers of an ordinary request.
     pub fn allow(&self, headers: &HeaderMap) -> Result<(), Problem> {
         self.check(headers, Door::Other)
     }
@@ -150,7 +150,7 @@ impl Guard {
     }
 }
 
-/// A host without its port, and an address without its brackets.
+/// Strips the port and any IPv6 brackets from a Host header.
 fn name_of(host: &str) -> &str {
     if let Some(rest) = host.strip_prefix('[') {
         return rest.split(']').next().unwrap_or("");
@@ -158,7 +158,7 @@ fn name_of(host: &str) -> &str {
     host.rsplit_once(':').map_or(host, |(name, _)| name)
 }
 
-/// Whether an origin, which has a scheme, is this very host and port.
+/// Whether an Origin header names exactly this host and port.
 fn is_same(origin: &str, host: &str) -> bool {
     let scheme = ["http://", "https://"].iter().find_map(|scheme| origin.strip_prefix(scheme));
     scheme.is_some_and(|origin| origin.eq_ignore_ascii_case(host))
@@ -179,7 +179,7 @@ fn authorize(given: Option<&str>, secret: &str) -> Result<(), Problem> {
     }
 }
 
-/// Compared in a time that tells nothing but the length.
+/// Compares two byte strings in constant time; only their length can leak.
 pub fn is_equal(one: &[u8], other: &[u8]) -> bool {
     let differences = one.iter().zip(other).fold(0, |all, (a, b)| all | (a ^ b));
     one.len() == other.len() && differences == 0

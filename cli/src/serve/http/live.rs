@@ -1,9 +1,9 @@
-//! `/live`: a page watches the served cluster over a WebSocket, with the requests and responses
-//! that its worker understands too.
+//! `/live`: the WebSocket over which the web app watches the served cluster, with the same protocol
+//! as its worker.
 //!
-//! Each watcher has a lab of its own. While it looks at the present, each question is answered from
-//! a fresh copy of the session; who goes back keeps the copy that he has. A line and a change of
-//! the clock go to the served cluster itself.
+//! Each watcher has its own lab. At the present time, each request is answered from a fresh
+//! snapshot of the session; a watcher that rewinds keeps its snapshot. Script lines and clock
+//! changes go to the served cluster itself.
 
 use std::ops::ControlFlow;
 use std::time::Duration;
@@ -20,11 +20,12 @@ use super::World;
 use super::error::Problem;
 use super::watcher::{Watcher, Words};
 
-/// A question is a line or two; nothing is uploaded here.
+/// Maximum size of a WebSocket request. Requests are short, and there are no uploads.
 const QUESTION_BYTES_MAX: usize = 256 << 10;
-/// Who says nothing for so long is asked whether he is there, and for as long again is not.
+/// The idle time after which a client is pinged. If it stays silent for as long again, it is
+/// disconnected.
 const SILENCE: Duration = Duration::from_secs(60);
-/// Who does not take an answer for so long is gone.
+/// The send timeout, after which the client is disconnected.
 const PATIENCE: Duration = Duration::from_secs(30);
 
 pub async fn live(

@@ -1,7 +1,7 @@
-//! `/metrics`: the served cluster as Prometheus reads it (text format 0.0.4), and `/healthz`.
+//! `/metrics` in the Prometheus text format 0.0.4, and `/healthz`.
 //!
-//! A metric is a row: its name, its kind, its help, and how it is read. Those of a node have its
-//! port as a label.
+//! Each metric is a table entry with its name, type, help text and accessor. Node metrics are
+//! labelled with the node's port.
 
 use std::fmt::Write;
 
@@ -110,7 +110,7 @@ pub async fn metrics(State(world): State<World>) -> Result<Response, Problem> {
     Ok(([(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], text).into_response())
 }
 
-/// Whether the cluster is served: that the world's thread answers.
+/// `GET /healthz`: succeeds if the simulation thread responds.
 pub async fn healthz(State(world): State<World>) -> Result<&'static str, Problem> {
     world.control.look().await?;
     Ok("ok\n")

@@ -1,8 +1,8 @@
-//! The page of a served cluster, and its interfaces: HTTP on a thread of its own.
+//! The HTTP server of a served cluster: web app, API and metrics, on a separate thread from the
+//! simulation.
 //!
-//! - `guard`: who may speak; `ticket`: how a page shows that it may; `live`: its WebSocket;
-//! - `api`: JSON for programs;
-//! - `metrics`: Prometheus; `error`: what cannot be done, and what to do.
+//! Every request passes access control first. The web app watches the cluster over a WebSocket;
+//! programs use the JSON API and the Prometheus metrics.
 
 mod api;
 mod error;
@@ -28,12 +28,12 @@ use super::answer;
 use super::answer::POLICY;
 use super::redis::control::Control;
 
-/// How long a request may be.
+/// Maximum size of a request body.
 const BODY_BYTES_MAX: usize = 64 << 10;
-/// How many pages may watch at once.
+/// Maximum number of concurrent WebSocket watchers.
 const WATCHERS_MAX: usize = 32;
 
-/// What every request may use.
+/// The state shared by all request handlers.
 #[derive(Clone, Debug)]
 pub struct World {
     control: Control,
@@ -41,14 +41,14 @@ pub struct World {
     watchers: Arc<Semaphore>,
 }
 
-/// Whether the page is handed out as well.
+/// Whether the web app is served in addition to the API.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Page {
     Served,
     None,
 }
 
-/// Answers everything that is asked of a server with a served cluster.
+/// Builds the HTTP router for a served cluster.
 pub fn router(control: Control, guard: Guard, page: Page) -> Router {
     let watchers = Arc::new(Semaphore::new(WATCHERS_MAX));
     let world = World { control, guard: Arc::new(guard), watchers };

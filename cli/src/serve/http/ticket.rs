@@ -1,13 +1,13 @@
-//! Tickets: how a page opens its WebSocket where a password is wanted.
+//! Cookie tickets that authenticate the web app's WebSocket when a password is required.
 //!
-//! The problem: a browser that knows the password sends it with every request, but Safari not with
-//! the one that opens a WebSocket, and a page cannot add it. The idea: the answer to a request that
-//! had the password brings a cookie with a ticket, and the browser sends that by itself.
+//! A browser that has the password sends it with every request, but Safari omits it from the
+//! WebSocket handshake, and a page cannot add it. So the response to an authenticated request sets
+//! a cookie with a ticket, which the browser sends automatically.
 //!
-//! The rules: a ticket opens `/live` and nothing else; it is random and says nothing of the
-//! password; scripts cannot read it, and pages from elsewhere cannot have it sent. It is good for
-//! ten to twenty minutes: a page asks for `worlds.json` before each new attempt, which brings the
-//! next one. A socket that is open stays open.
+//! A ticket is valid only for `/live`. It is random and reveals nothing about the password; scripts
+//! cannot read it, and other sites cannot cause it to be sent. It is valid for ten to twenty
+//! minutes: the app fetches `worlds.json` before each connection attempt, which renews it. An open
+//! socket stays open.
 
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
@@ -15,11 +15,11 @@ use std::time::{Duration, Instant};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 
-/// So long a ticket is handed out, and as long again it is taken.
+/// How long a ticket is issued. It is accepted for twice as long.
 const LIFE: Duration = Duration::from_secs(600);
 const BYTES: usize = 32;
 
-/// The tickets that are taken now; the last one is handed out.
+/// The tickets that are currently accepted. The newest is the one being issued.
 #[derive(Debug, Default)]
 pub struct Tickets(Mutex<Vec<Ticket>>);
 
@@ -30,15 +30,15 @@ struct Ticket {
 }
 
 impl Tickets {
-    /// The header that brings a ticket to whoever called the server by this host. Nothing if the
-    /// system has no randomness to give.
+    /// Returns the `Set-Cookie` value that issues a ticket for `host`; `None` if the OS random
+    /// source fails.
     pub fn cookie(&self, host: &str, now: Instant) -> Option<String> {
         let (name, seconds) = (name_for(host), LIFE.as_secs());
         let ticket = self.hand_out(now)?;
         Some(format!("{name}={ticket}; Max-Age={seconds}; HttpOnly; SameSite=Strict"))
     }
 
-    /// Whether a ticket is among the cookies of a request to this host.
+    /// Whether the cookies of a request to `host` contain a valid ticket.
     pub fn admit(&self, cookies: &str, host: &str, now: Instant) -> bool {
         let name = name_for(host);
         let mut given = cookies.split(';').filter_map(|one| one.trim().split_once('='));
@@ -69,7 +69,8 @@ impl Tickets {
     }
 }
 
-/// Cookies are shared by all ports of a host, so each server has a name of its own.
+/// Returns the cookie name for a host. It includes the port, because cookies are shared by all
+/// ports of a host.
 fn name_for(host: &str) -> String {
     let port = host.rsplit(':').next().filter(|port| port.parse::<u16>().is_ok());
     format!("hashslot-{}", port.unwrap_or("page"))

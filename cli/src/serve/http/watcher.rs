@@ -1,11 +1,11 @@
-//! A watcher: the lab of one page that looks at the served cluster.
+//! The server-side lab of one web app instance that watches the served cluster.
 
 use hashslot_core::lab::{Answer, Ask, Clock, Lab, Request, Response, Served};
 
 use crate::serve::redis::clock::{Flow, is_speed};
 use crate::serve::redis::control::{ClockChange, Control, Gone, Snapshot};
 
-/// One page's lab, and where it gets the present from.
+/// The lab of one WebSocket client, and its handle to the served cluster.
 pub struct Watcher {
     control: Control,
     lab: Option<Lab>,
@@ -16,7 +16,7 @@ impl Watcher {
         Watcher { control, lab: None }
     }
 
-    /// The answers to a request, as the worker of a page would give them, each in its words.
+    /// Handles one WebSocket request; responses use its encoding (JSON or postcard).
     pub async fn answer(&mut self, asked: Words) -> Vec<Words> {
         let request = match asked.read() {
             Ok(request) => request,
@@ -57,7 +57,7 @@ impl Watcher {
                 let answers = lab.handle(request);
                 (answers, lab)
             };
-            // Going far back takes a moment, in which others are answered.
+            // Rewinding far is slow, so run it off the async executor.
             let (answers, again) = tokio::task::spawn_blocking(work).await.map_err(|_| Gone)?;
             lab = again;
             answers
@@ -73,7 +73,8 @@ impl Watcher {
         Ok(())
     }
 
-    /// Has the served cluster do what is asked; what it printed, or why it did not.
+    /// Forwards a request to the served cluster. The inner result holds the output or the reason
+    /// for a refusal.
     async fn pass_on(&self, ask: &Ask) -> Result<Result<Vec<String>, String>, Gone> {
         match ask {
             Ask::Do { line } => {
@@ -105,8 +106,8 @@ fn served(now: &Snapshot) -> Served {
     }
 }
 
-/// A request or an answer as it is sent: JSON for people and their programs, bytes for the page,
-/// which is of the same build.
+/// An encoded request or response: JSON for third-party clients, or postcard for the web app, which
+/// is of the same build.
 pub enum Words {
     Json(String),
     Bytes(Vec<u8>),
@@ -120,7 +121,7 @@ impl Words {
         }
     }
 
-    /// An answer in the same words.
+    /// Encodes a response in the same format as `self`.
     fn like(&self, answer: &Response) -> Words {
         const PLAIN: &str = "a response is plain data";
         match self {

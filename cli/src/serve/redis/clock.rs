@@ -1,40 +1,41 @@
-//! The clock: which moment of the world it is, by the clock on the wall.
+//! Maps wall-clock time to simulated time.
 //!
-//! The problem: real programs measure real time, and the world counts its own. The idea: an anchor,
-//! a pair of moments that belong together, and a speed; a change of speed, a pause and a leap set a
-//! new anchor. Whoever cannot keep up (the machine was asleep, or the speed is more than it can do)
-//! runs behind the clock and catches up; what is too far behind is given up, which is a new anchor
-//! as well, so that nobody runs after the clock for ever.
+//! Real clients run on wall-clock time, and the world on simulated time. The mapping is an anchor,
+//! a pair of corresponding instants, and a speed; a speed change, a pause or a jump sets a new
+//! anchor. If the simulation cannot keep up (the machine was suspended, or the speed is too high),
+//! it lags and catches up. If it lags too far, the clock is set back by re-anchoring, so that the
+//! lag stays bounded.
 
 use std::time::{Duration, Instant};
 
 use hashslot_core::words::{Span, Time};
 
-/// So far behind the clock by the wall's measure that it is set back.
+/// The lag, in wall-clock time, beyond which the clock is set back.
 const BEHIND_MAX: Duration = Duration::from_secs(60);
-/// The slowest and the fastest that there are, in percent.
+/// The range of non-zero speeds, in percent of real time.
 pub const SPEED_PERCENT: std::ops::RangeInclusive<u32> = 10..=100_000;
 
-/// Whether there is such a speed. At speed 0, clients are served, but time passes only in steps.
+/// Whether `percent` is a valid speed. At speed 0, clients are served, but time advances only
+/// through script steps.
 pub fn is_speed(percent: u32) -> bool {
     percent == 0 || SPEED_PERCENT.contains(&percent)
 }
 
-/// A speed in percent; the sentence says which there are.
+/// Converts a speed factor to percent. The error message states the valid range.
 pub fn speed_percent(times: f64) -> Result<u32, &'static str> {
     let percent = (times * 100.0).round();
     let is_known = times == 0.0 || percent >= 1.0 && is_speed(percent.min(1e9) as u32);
     if is_known { Ok(percent as u32) } else { Err("choose a speed from 0.1 to 1000, or 0") }
 }
 
-/// Whether time passes.
+/// Whether the clock is running or paused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Flow {
     Running,
     Paused,
 }
 
-/// The world's time by the clock on the wall.
+/// The mapping from wall-clock time to simulated time.
 #[derive(Clone, Debug)]
 pub struct Clock {
     wall: Instant,
@@ -58,12 +59,12 @@ impl Clock {
         self.speed_percent
     }
 
-    /// How much time was given up because the world could not keep up.
+    /// Returns the total simulated time skipped because the simulation could not keep up.
     pub fn given_up(&self) -> Span {
         self.given_up
     }
 
-    /// What the clock shows.
+    /// Returns the simulated time at the wall-clock instant `wall`.
     pub fn at(&self, wall: Instant) -> Time {
         match self.flow {
             Flow::Paused => self.world,
@@ -71,7 +72,8 @@ impl Clock {
         }
     }
 
-    /// When the clock shows a moment; never while it stands still.
+    /// Returns the wall-clock instant at which the clock reaches `world`; `None` while paused or at
+    /// speed 0.
     pub fn when(&self, world: Time) -> Option<Instant> {
         match (self.flow, self.speed_percent) {
             (Flow::Paused, _) | (_, 0) => None,
@@ -84,25 +86,26 @@ impl Clock {
         self.flow = flow;
     }
 
-    /// A speed within [`SPEED_PERCENT`].
+    /// Sets the speed from `wall` on. `percent` must be 0 or within [`SPEED_PERCENT`].
     pub fn set_speed(&mut self, wall: Instant, percent: u32) {
         self.anchor(wall, self.at(wall));
         self.speed_percent = percent;
     }
 
-    /// The world is at `world`: if that is ahead of the clock, the clock is set forward.
+    /// Sets the clock forward to `world`, if that is ahead of it.
     pub fn leap(&mut self, wall: Instant, world: Time) {
         if world > self.at(wall) {
             self.anchor(wall, world);
         }
     }
 
-    /// The world is at `world` now, whatever the clock showed.
+    /// Re-anchors the clock so that it shows `world` at `wall`.
     fn anchor(&mut self, wall: Instant, world: Time) {
         (self.wall, self.world) = (wall, world);
     }
 
-    /// The world is at `world`: if that is too far behind, the clock is set back.
+    /// Sets the clock back to `world`, if the simulation lags by more than a minute of wall-clock
+    /// time.
     pub fn give_up(&mut self, wall: Instant, world: Time) {
         let behind = self.at(wall).since(world);
         if self.duration(behind) > BEHIND_MAX {
@@ -111,20 +114,20 @@ impl Clock {
         }
     }
 
-    /// So much passes in the world meanwhile.
+    /// Converts a wall-clock duration to simulated time at the current speed.
     fn span(&self, wall: Duration) -> Span {
         let micros = wall.as_micros() * u128::from(self.speed_percent) / 100;
         Span::from_micros(u64::try_from(micros).unwrap_or(u64::MAX))
     }
 
-    /// So much passes by the wall meanwhile; nothing, if nothing ever passes in the world.
+    /// Converts a simulated duration to wall-clock time, rounding up; zero at speed 0.
     fn duration(&self, world: Span) -> Duration {
         if self.speed_percent == 0 {
             return Duration::ZERO;
         }
         let micros = u128::from(world.micros()) * 100;
         let rounded_up = micros.div_ceil(u128::from(self.speed_percent));
-        // Ten years are as good as never, and an Instant can still be so far away.
+        // Cap at ten years, which is effectively never and cannot overflow an `Instant`.
         let longest = 10 * 365 * 24 * 3_600 * 1_000_000;
         Duration::from_micros(u64::try_from(rounded_up).unwrap_or(longest).min(longest))
     }

@@ -1,8 +1,8 @@
-//! The control: what the rest of the program may ask of the thread that has the world.
+//! The control channel to the simulation thread.
 //!
-//! Whoever watches gets a copy of the session, which shares nearly everything with the original and
-//! is made in less than a millisecond; all views are computed from it elsewhere, so watching slows
-//! nobody down.
+//! An observer gets a clone of the session, which shares nearly all its data with the original and
+//! takes under a millisecond. All views are computed from the clone on another thread, so observers
+//! do not slow down clients.
 
 use hashslot_core::world::session::Session;
 use tokio::sync::{mpsc, oneshot};
@@ -10,10 +10,10 @@ use tokio::sync::{mpsc, oneshot};
 use super::clock::Flow;
 use super::status::{Refused, Status};
 
-/// How many requests may wait.
+/// The capacity of the command queue.
 const WAITING_MAX: usize = 64;
 
-/// A request, and where the answer goes.
+/// A command to the simulation thread, with the channel for its response.
 #[derive(Debug)]
 pub enum Command {
     Look(oneshot::Sender<Snapshot>),
@@ -22,25 +22,25 @@ pub enum Command {
     Stop,
 }
 
-/// What is changed of the clock.
+/// A change to the clock. A `None` field is left unchanged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ClockChange {
     pub flow: Option<Flow>,
     pub speed_percent: Option<u32>,
 }
 
-/// The present of the served cluster.
+/// The current session and server status of the served cluster.
 #[derive(Debug)]
 pub struct Snapshot {
     pub session: Session,
     pub status: Status,
 }
 
-/// The world's thread has ended: there is nobody to ask.
+/// The error returned when the simulation thread has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Gone;
 
-/// A handle to the world's thread.
+/// A handle to the simulation thread.
 #[derive(Clone, Debug)]
 pub struct Control {
     sender: mpsc::Sender<Command>,
@@ -56,7 +56,7 @@ impl Control {
         self.ask(Command::Look).await
     }
 
-    /// Does a line on the served cluster; what it prints.
+    /// Runs a script line on the served cluster and returns its output.
     pub async fn perform(&self, line: String) -> Result<Result<Vec<String>, Refused>, Gone> {
         self.ask(|answer| Command::Do(line, answer)).await
     }
@@ -65,7 +65,7 @@ impl Control {
         self.ask(|answer| Command::SetClock(change, answer)).await
     }
 
-    /// Asks the thread to end; it may have ended already.
+    /// Requests that the thread stop. Does nothing if it has already ended.
     pub async fn stop(&self) {
         let _ = self.sender.send(Command::Stop).await;
     }

@@ -1,12 +1,12 @@
-//! The doors: a listener for each node that a real client can reach.
+//! The TCP listeners through which real clients reach the nodes, one per node.
 //!
-//! A node whose process has ended refuses connections, so its listener is closed, and opened again
-//! when the process is started again. A stopped process and a machine that is gone do not: the
-//! first accepts and is silent, as in reality; the second should not even accept, but a listener
-//! that exists cannot be silent, so clients get a connection on which nobody answers.
+//! A node whose process has ended refuses connections, so its listener is closed, and reopened on
+//! restart. A paused process accepts and stays silent, as in reality. A crashed machine should not
+//! even accept, but a bound listener cannot ignore connections, so clients get a connection that
+//! never replies.
 //!
-//! Each client must be told of the other nodes by a host that it reaches. The host by which it has
-//! reached this one is such a host, and its socket knows it.
+//! Each client must be given node addresses with a host that it can reach. The local address of its
+//! socket is such a host.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -27,37 +27,38 @@ use super::limits::{BACKLOG, KEEPALIVE_SECONDS, TOO_MANY, peers_max};
 use super::peer::{Buffer, Peer};
 use super::wire::Wire;
 
-/// After a connection could not be accepted: there are no descriptors left.
+/// The pause after a failed `accept`, which usually means that file descriptors are exhausted.
 const REST: Duration = Duration::from_millis(50);
 
-/// What becomes of the port of a node.
+/// The state of a node's listener.
 enum Door {
     Open(JoinHandle<()>),
     Shut,
-    /// It should be open: somebody else has the port now.
+    /// The listener should be open, but binding failed with this error.
     Lost(String),
 }
 
-/// Where the nodes are for clients.
+/// The addresses and TLS settings of the node listeners.
 #[derive(Clone)]
 pub struct Whereabouts {
-    /// The address of the listeners.
+    /// The address that the listeners bind to.
     pub bind: IpAddr,
-    /// The address by which all clients are told of the nodes, if it was chosen.
+    /// The node address announced to all clients, if one was configured.
     pub announced: Option<IpAddr>,
-    /// With which certificates they speak TLS, if they do.
+    /// The TLS acceptor, if the nodes use TLS.
     pub tls: Option<TlsAcceptor>,
 }
 
 impl Whereabouts {
-    /// By which host a client is told of the nodes; nothing if by the one that they know.
+    /// Returns the host to announce to this client in node addresses; `None` if it is the nodes'
+    /// own 127.0.0.1.
     fn host_for(&self, socket: &TcpStream) -> Option<IpAddr> {
         let reached = || Some(socket.local_addr().ok()?.ip().to_canonical());
         self.announced.or_else(reached).filter(|&host| host != Ipv4Addr::LOCALHOST)
     }
 }
 
-/// All listeners.
+/// The listeners of all nodes.
 pub struct Doors {
     place: Whereabouts,
     hub: Rc<RefCell<Hub>>,
@@ -66,7 +67,7 @@ pub struct Doors {
 }
 
 impl Doors {
-    /// The doors of a cluster that has just started, whose listeners exist already.
+    /// Starts accepting on the already bound listeners of a new cluster.
     pub fn new(
         place: Whereabouts,
         hub: Rc<RefCell<Hub>>,
@@ -81,7 +82,7 @@ impl Doors {
         Ok(doors)
     }
 
-    /// Opens and shuts as the nodes are.
+    /// Opens and closes listeners to match the process state of each node.
     pub fn tend(&mut self) {
         let wanted = self.wanted();
         for (port, is_open) in wanted {
@@ -105,7 +106,7 @@ impl Doors {
         }
     }
 
-    /// The ports that should be open and are not, with the reason.
+    /// Returns a message for each port that should be open but could not be bound.
     pub fn troubles(&self) -> Vec<String> {
         let lost = |(port, door): (&u16, &Door)| match door {
             Door::Lost(why) => Some(format!("port {port} cannot be opened again: {why}")),
@@ -131,7 +132,7 @@ impl Doors {
     }
 }
 
-/// A listener that does not block; clients inherit what is set here.
+/// Binds a non-blocking listener. Accepted sockets inherit its keepalive setting.
 pub fn listen(bind: IpAddr, port: u16) -> io::Result<TcpListener> {
     use socket2::{Domain, Protocol, Socket, TcpKeepalive, Type};
     let address = SocketAddr::new(bind, port);
@@ -147,7 +148,7 @@ pub fn listen(bind: IpAddr, port: u16) -> io::Result<TcpListener> {
     Ok(socket.into())
 }
 
-/// Takes clients in until the door is shut.
+/// Accepts clients until the task is aborted.
 async fn accept(
     listener: tokio::net::TcpListener,
     (port, place): (Port, Whereabouts),
@@ -161,7 +162,7 @@ async fn accept(
                 turn_away(socket).await;
             }
             Ok((socket, _)) => {
-                // Without it answers are late, and right.
+                // Best effort: without TCP_NODELAY, replies are only slower.
                 let _ = socket.set_nodelay(true);
                 let host = place.host_for(&socket);
                 let wire = Wire::new(socket, place.tls.as_ref());
@@ -173,6 +174,6 @@ async fn accept(
 }
 
 async fn turn_away(mut socket: TcpStream) {
-    // A new socket has room for this; who is gone already need not hear it.
+    // A new socket has buffer space for this; the client may already be gone.
     let _ = socket.write_all(TOO_MANY).await;
 }

@@ -1,11 +1,12 @@
-//! The hub: the one place where real programs and the world meet.
+//! The hub: bridges real client sockets and the simulated world.
 //!
-//! It owns the session and the clock. What a socket brings is an input of the world, at the moment
-//! that the clock shows; what the world has for a socket goes into its mailbox. One thread runs
-//! the hub and all sockets of peers, so an answer is in the mailbox before the task that read the
-//! question looks there.
+//! The hub owns the session and the clock. Bytes from a socket become an input of the world at the
+//! clock's current time; the world's output for a socket goes into its mailbox. One thread runs the
+//! hub and all client sockets, so a reply is in the mailbox before the task that read the command
+//! checks it.
 //!
-//! Nothing here waits: whoever is behind the clock lets time pass in slices ([`Hub::catch_up`]).
+//! Nothing here blocks: when the world lags behind the clock, it advances in slices
+//! ([`Hub::catch_up`]).
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -26,52 +27,52 @@ use super::mailbox::{Line, Mailbox, Reading};
 use super::record::Record;
 use super::status::{Refused, Status};
 
-/// How much of the world's time passes at once while it catches up, and for how long by the wall.
+/// The simulated time that the world advances per slice while catching up.
 const SLICE: Span = Span::from_millis(20);
 const SLICES_WITHIN: Duration = Duration::from_millis(3);
-/// How long the world's time runs on in one line of a person's.
+/// Maximum simulated time that one script line may take.
 const LINE_TIME_MAX: Span = Span::from_secs(60);
-/// Who asked so lately is likely to wait for the answer: the next thing is looked out for, since a
-/// timer is a millisecond late.
+/// How long after a command the hub busy-polls for its reply, since timers fire about a millisecond
+/// late.
 const EAGER_FOR: Duration = Duration::from_millis(5);
-/// So little is not worth a timer.
+/// An event due within this time is polled for instead of setting a timer.
 const EAGER_WITHIN: Duration = Duration::from_millis(1);
 
-/// When the world has to be looked at again.
+/// When the hub must next advance the world.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Next {
-    /// At once, after the peers had their turn.
+    /// Immediately, after yielding to the client tasks.
     Now,
     At(Instant),
-    /// When somebody brings something.
+    /// Not until new input arrives.
     Never,
 }
 
-/// One peer, as the hub knows it.
+/// The hub's state for one client connection.
 #[derive(Debug)]
 struct Peer {
     mailbox: Rc<Mailbox>,
-    /// What it sent since it was last told something.
+    /// The bytes received from the client since its last reply.
     unanswered: u64,
 }
 
-/// The world and its peers.
+/// The simulated session, its clock, and the connected real clients.
 pub struct Hub {
     session: Session,
     clock: Clock,
     peers: HashMap<ConnId, Peer>,
     conns_opened: u32,
-    /// How many sockets there are, and which of them wait for time to flow.
+    /// The number of accepted sockets.
     admitted: usize,
     waiting: Vec<Rc<Mailbox>>,
     news: Vec<News>,
     record: Option<Record>,
-    /// What waits in all mailboxes together, and what was sent and is not answered.
+    /// The total bytes queued in all mailboxes.
     output_bytes: usize,
     input_bytes: u64,
-    /// Who is not read, because what he sent is still under way.
+    /// Connections whose reads are suspended because too much of their input is in flight.
     held: Vec<ConnId>,
-    /// How many peers wait for an answer, and when the last of them asked.
+    /// The number of clients waiting for a reply.
     asking: usize,
     asked_at: Instant,
     refused: u64,
@@ -79,18 +80,18 @@ pub struct Hub {
     closed_for_input: u64,
     soundness: Soundness,
     pace: Pace,
-    /// The world has to be looked at again.
+    /// Notified when the world must be advanced again.
     pub changed: Rc<Notify>,
 }
 
-/// Whether the session was left in the middle of something: only a mistake of ours does that.
+/// A poison flag: `Busy` outside a session call means that the call panicked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Soundness {
     Sound,
     Busy,
 }
 
-/// Whether the world last reached what the clock showed, or had to let the peers go first.
+/// Whether the last catch-up reached the clock, or had to yield to the clients first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Pace {
     Kept,
@@ -126,7 +127,7 @@ impl Hub {
         &self.session
     }
 
-    /// How many sockets there are.
+    /// Returns the number of accepted sockets.
     pub fn admitted(&self) -> usize {
         self.admitted
     }
@@ -143,18 +144,19 @@ impl Hub {
         self.refused += 1;
     }
 
-    /// A socket has been accepted. Its connection is opened when time flows ([`Hub::open`]).
+    /// Counts an accepted socket. Its simulated connection is opened once the clock runs
+    /// ([`Hub::open`]).
     pub fn admit(&mut self) {
         self.admitted += 1;
     }
 
-    /// A socket that was admitted while time stands still is woken when it flows.
+    /// Registers a socket accepted while the clock is paused, to be woken when it resumes.
     pub fn wait(&mut self, mailbox: Rc<Mailbox>) {
         self.waiting.push(mailbox);
     }
 
-    /// Opens the connection of a socket; `host` is that of [`Outside::Open`]. Numbers of
-    /// connections only grow.
+    /// Opens the simulated connection for a socket; `host` is as in [`Outside::Open`]. Connection
+    /// IDs are never reused.
     pub fn open(&mut self, mailbox: Rc<Mailbox>, to: Port, host: Option<IpAddr>) -> ConnId {
         let conn = ConnId(self.conns_opened);
         self.conns_opened += 1;
@@ -163,7 +165,7 @@ impl Hub {
         conn
     }
 
-    /// What one read of a socket gave.
+    /// Feeds the bytes of one socket read into the world.
     pub fn send(&mut self, conn: ConnId, bytes: Bytes) {
         let Some(peer) = self.peers.get_mut(&conn) else { return };
         if peer.unanswered == 0 {
@@ -178,7 +180,7 @@ impl Hub {
         }
     }
 
-    /// A socket that was admitted is closed, by either side, and the peer is forgotten.
+    /// Removes an accepted socket that either side has closed, and closes its simulated connection.
     pub fn leave(&mut self, conn: Option<ConnId>) {
         self.admitted -= 1;
         let Some((conn, peer)) = conn.and_then(|conn| self.peers.remove_entry(&conn)) else {
@@ -191,12 +193,13 @@ impl Hub {
         }
     }
 
-    /// So much of a mailbox has left.
+    /// Accounts for `bytes` written from a mailbox to its socket.
     pub fn sent(&mut self, bytes: usize) {
         self.output_bytes -= bytes;
     }
 
-    /// Lets time pass up to what the clock shows, or for as long as peers can wait.
+    /// Advances the world to the clock's time, or until its wall-clock budget is spent. Returns
+    /// when to run next.
     pub fn catch_up(&mut self) -> Next {
         let began = Instant::now();
         let mut wall = began;
@@ -226,7 +229,8 @@ impl Hub {
         if is_eager { Next::Now } else { Next::At(at) }
     }
 
-    /// Does a line of a person's; what it prints.
+    /// Runs a script line and returns its output. Fails if the line does not parse or would take
+    /// too long.
     pub fn perform(&mut self, line: &str) -> Result<Vec<String>, Refused> {
         let line = StepLine::parse(line).map_err(|error| {
             let place = format!("column {}: {}", error.column, error.message);
@@ -258,7 +262,7 @@ impl Hub {
         self.changed.notify_one();
     }
 
-    /// The present, for whoever wants to look at it.
+    /// Returns a clone of the session for observers.
     pub fn copy(&self) -> Session {
         self.session.clone()
     }
@@ -281,7 +285,7 @@ impl Hub {
         }
     }
 
-    /// The last line of the record.
+    /// Writes the last line of the record and closes it.
     pub fn end_record(&mut self) -> std::io::Result<()> {
         match self.record.take() {
             Some(record) => record.end(&self.session),
@@ -289,20 +293,21 @@ impl Hub {
         }
     }
 
-    /// Writes down what was done since.
+    /// Appends the new inputs to the record.
     pub fn keep_record(&mut self) {
         if let Some(record) = &mut self.record {
             record.catch_up(&self.session);
         }
     }
 
-    /// The moment of what comes now: the clock's, but not further ahead than a slice.
+    /// Returns the simulated time for an input arriving now: the clock's time, but at most one
+    /// slice ahead of the world.
     fn moment(&self, wall: Instant) -> Time {
         let now = self.session.now();
         self.clock.at(wall).clamp(now, now + SLICE)
     }
 
-    /// Brings something to the world, which may have slept: it first reaches the present.
+    /// Injects an external input, first catching up if the world has been idle.
     fn bring(&mut self, input: Outside) {
         let wall = Instant::now();
         if self.pace == Pace::Kept && self.clock.at(wall) > self.session.now() + SLICE {
@@ -334,7 +339,7 @@ impl Hub {
         done
     }
 
-    /// Puts what has reached peers into their mailboxes.
+    /// Moves the world's output for clients into their mailboxes.
     fn take_news(&mut self) {
         let mut news = std::mem::take(&mut self.news);
         self.session.drain_news(&mut news);
@@ -379,8 +384,8 @@ impl Hub {
         }
     }
 
-    /// A peer has sent much without an answer: how much of it has no node used yet? He is not read
-    /// while much is under way, and closed if a call of his takes too much room.
+    /// Applies input backpressure to a client with much unanswered input: suspends reading while
+    /// much is in flight, and closes it if one command, or all input together, is too large.
     fn measure(&mut self, conn: ConnId) {
         let held = self.session.world().held_of_outside(conn);
         let Some(peer) = self.peers.get_mut(&conn) else { return };
@@ -400,7 +405,7 @@ impl Hub {
         }
     }
 
-    /// Reads on from those whose input is not under way any more.
+    /// Resumes reading from the clients whose input is no longer in flight.
     pub fn release(&mut self) {
         for conn in std::mem::take(&mut self.held) {
             if let Some(peer) = self.peers.get(&conn) {
@@ -423,7 +428,7 @@ mod tests {
 
     use super::*;
 
-    /// Now and then a test does not get the processor in time, so it tries more than once.
+    /// Tries several times, because the test may not be scheduled in time.
     #[test]
     fn what_comes_finds_a_world_that_slept_in_the_present() {
         const SLEPT: Duration = Duration::from_millis(80);

@@ -1,49 +1,48 @@
-//! What a peer may cost.
+//! Resource limits for real clients.
 //!
-//! The problem: whoever connects decides how much he sends, how slowly he reads and how often he
-//! comes. The idea: for everything that a peer can make grow there is a number here, and beyond it
-//! his connection is closed or left unread; nobody else pays. Redis has no limit for the output of
-//! normal clients unless one is set (`client-output-buffer-limit`), and we have one always.
+//! A client decides how much it sends, how slowly it reads and how often it connects. Everything
+//! that it can make grow has a limit here, beyond which its connection is closed or left unread, so
+//! other clients are unaffected. Redis does not limit the output of normal clients by default
+//! (`client-output-buffer-limit`); this server always does.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// What waits to be read by one peer; beyond it the connection is closed.
+/// Maximum output queued for one client; beyond it, the connection is closed.
 pub const PEER_OUTPUT_BYTES_MAX: usize = 64 << 20;
-/// What waits to be read by all peers together; beyond it, whoever is given more is closed.
+/// Maximum output queued for all clients; beyond it, a client that gets more output is closed.
 pub const OUTPUT_BYTES_MAX: usize = 256 << 20;
-/// How long a call of one peer may be; beyond it the connection is closed.
+/// Maximum size of one client's unfinished command; beyond it, the connection is closed.
 pub const PEER_INPUT_BYTES_MAX: u64 = 64 << 20;
-/// What one peer may have sent that no node has taken: beyond it he is read again when there is
-/// less.
+/// Maximum input of one client in flight to its node; beyond it, reading is suspended.
 pub const UNDER_WAY_BYTES_MAX: u64 = 4 << 20;
-/// Both, of all peers together; beyond it, whoever sends more is closed.
+/// Maximum unprocessed input of all clients; beyond it, a client that sends more is closed.
 pub const INPUT_BYTES_MAX: u64 = 256 << 20;
-/// How much is read from a socket at once, and becomes one input.
+/// The size of one socket read, which becomes one input of the world.
 pub const READ_BYTES: usize = 64 << 10;
-/// How many connections the kernel keeps for us until they are accepted.
+/// The listen backlog of each node's socket.
 pub const BACKLOG: u32 = 1_024;
-/// A peer that is gone without a word is noticed after this long: as `tcp-keepalive` of Redis.
+/// The TCP keepalive time that detects dead clients, as Redis's `tcp-keepalive`.
 pub const KEEPALIVE_SECONDS: u64 = 300;
-/// What is said to whoever comes when there is no room.
+/// The reply to a client that exceeds the connection limit.
 pub const TOO_MANY: &[u8] = b"-ERR max number of clients reached\r\n";
-/// Descriptors that are kept for listeners, files and the page.
+/// File descriptors reserved for listeners, files and HTTP.
 #[cfg(unix)]
 const SPARE_DESCRIPTORS: u64 = 128;
 
 static PEERS_MAX: AtomicUsize = AtomicUsize::new(900);
 
-/// How many connections there may be at once, as far as the descriptors go.
+/// Returns the maximum number of concurrent clients, derived from the file descriptor limit.
 pub fn peers_max() -> usize {
     PEERS_MAX.load(Ordering::Relaxed)
 }
 
-/// Asks for as many descriptors as this user may have.
+/// Raises the file descriptor limit to the hard limit, and derives the client limit from it.
 #[cfg(unix)]
 pub fn raise_descriptors(listeners: usize) {
     use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
     let known = getrlimit(Resource::Nofile);
     let wanted = Rlimit { current: known.maximum, maximum: known.maximum };
-    // Without more, fewer may connect: that is said to them.
+    // On failure, the client limit is lower, and excess clients get an error reply.
     let _ = setrlimit(Resource::Nofile, wanted);
     let descriptors = getrlimit(Resource::Nofile).current.unwrap_or(u64::MAX);
     let room = descriptors.saturating_sub(SPARE_DESCRIPTORS + listeners as u64).max(16);

@@ -1,7 +1,7 @@
-//! A mailbox: what the world has for one peer, until its socket takes it.
+//! The per-client output queue between the world and the socket.
 //!
-//! The hub puts news in; the peer's task takes them out. The task is woken only if it sleeps: news
-//! that come while it runs are seen before it sleeps again.
+//! The hub enqueues output and the client's task drains it. The task is woken only if it is asleep:
+//! output that arrives while it runs is seen before it sleeps again.
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -12,30 +12,30 @@ use bytes::{Buf, Bytes};
 
 use super::limits::PEER_OUTPUT_BYTES_MAX;
 
-/// How many pieces leave with one write.
+/// Maximum number of chunks in one vectored write.
 const SLICES: usize = 64;
 
-/// How it stands with the connection, in the world.
+/// The state of a client's simulated connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Line {
     Opening,
     Up,
     Refused,
-    /// The node has closed it: what was said before still leaves.
+    /// The node closed the connection. Queued output is still sent.
     Closed,
-    /// The peer reads too slowly, and is given up.
+    /// The client exceeded a buffer limit and is disconnected.
     Overflown,
 }
 
-/// Whether the socket is read.
+/// Whether the socket is being read (input backpressure).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reading {
     Freely,
-    /// Much of what was read before is still under way.
+    /// Reading is suspended, because much earlier input is still in flight.
     Held,
 }
 
-/// What waits for one peer.
+/// The output queue and connection state of one client.
 #[derive(Debug)]
 pub struct Mailbox {
     line: Cell<Line>,
@@ -76,12 +76,13 @@ impl Mailbox {
         self.wake();
     }
 
-    /// How much waits.
+    /// Returns the number of queued bytes.
     pub fn bytes(&self) -> usize {
         self.bytes.get()
     }
 
-    /// Puts a piece in; the peer may turn out to be too slow for it.
+    /// Queues a chunk. If that would exceed the client's output limit, discards the queue and marks
+    /// the connection for closing.
     pub fn put(&self, piece: Bytes) {
         let bytes = self.bytes.get() + piece.len();
         if bytes > PEER_OUTPUT_BYTES_MAX {
@@ -93,14 +94,15 @@ impl Mailbox {
         self.wake();
     }
 
-    /// Nothing more leaves: the peer is too slow.
+    /// Discards the queued output and marks the connection for closing.
     pub fn give_up(&self) {
         self.queue.borrow_mut().clear();
         self.bytes.set(0);
         self.set_line(Line::Overflown);
     }
 
-    /// Hands what waits to a socket until that takes no more; how many bytes it took.
+    /// Writes queued output with one vectored call to `socket`. Returns the number of bytes
+    /// written.
     pub fn write(
         &self,
         mut socket: impl FnMut(&[IoSlice<'_>]) -> std::io::Result<usize>,
@@ -131,7 +133,7 @@ impl Mailbox {
         Ok(taken)
     }
 
-    /// The usual case: one answer, which leaves at once.
+    /// The fast path of `write`, for a single queued chunk.
     fn write_one(
         &self,
         queue: &mut VecDeque<Bytes>,
@@ -147,7 +149,7 @@ impl Mailbox {
         Ok(taken)
     }
 
-    /// The peer's task begins to run.
+    /// Marks the client's task as running, and stores its waker.
     pub fn awake(&self, waker: &Waker) {
         self.is_awake.set(true);
         let mut known = self.waker.borrow_mut();
@@ -156,7 +158,7 @@ impl Mailbox {
         }
     }
 
-    /// The peer's task goes to sleep: it has seen everything.
+    /// Marks the client's task as asleep, so that new output wakes it.
     pub fn asleep(&self) {
         self.is_awake.set(false);
     }

@@ -6,14 +6,12 @@
 //!              +-- mailbox <--+ <------News-----
 //! ```
 //!
-//! One thread has the world and all sockets of clients; another one has the page (`http`). Between
-//! them is a channel (`control`), over which go requests one way and copies of the session back.
+//! One thread runs the world and all client sockets; another runs the HTTP server. A channel
+//! between them carries requests one way and session snapshots back.
 //!
-//! - `hub`: where sockets and the world meet; `clock`: which moment it is; `mailbox`: what waits;
-//! - `peer`: one client; `wire`: its socket, with TLS or without; `doors`: the listeners;
-//!   `thread`: what runs them and lets time pass;
-//! - `record`: all that came from outside, as a file; `limits`: what a peer may cost;
-//! - `status`: how the server is doing; `settings`: what can be chosen on the command line.
+//! The hub bridges the sockets and the world, and a clock maps wall-clock time to simulated time.
+//! Each client is one task, with a mailbox for its output and limits on its buffers. All external
+//! input can be recorded to a file.
 
 pub mod clock;
 pub mod control;

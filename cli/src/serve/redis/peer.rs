@@ -1,12 +1,12 @@
-//! A peer: one real client on one socket.
+//! The task that serves one real client's socket.
 //!
-//! It is a hand-written future, because this is where the time goes: each turn writes what waits,
-//! then reads once and hands that to the hub, which answers into the mailbox at once. The answer
-//! leaves in the next turn, after the other peers have read, as in Redis. So answers leave in a
-//! row, and a program with many connections is woken once for all of them. All peers share one
-//! buffer to read into, so that ten thousand idle ones need none.
+//! This is a hand-written future, because it is the hot path. Each turn writes the queued output,
+//! then reads once and passes the bytes to the hub, which puts the reply in the mailbox
+//! immediately. The reply is sent in the next turn, after the other clients have read, as in Redis.
+//! Replies thus go out in batches, and a program with many connections is woken once for all of
+//! them. All clients share one read buffer, so idle ones need no memory for it.
 //!
-//! While the clock stands nothing is read: the client waits, as before a process that was stopped.
+//! While the clock is paused, nothing is read: the client waits as it would for a stopped process.
 
 use std::cell::RefCell;
 use std::future::Future;
@@ -26,19 +26,19 @@ use super::hub::Hub;
 use super::mailbox::{Line, Mailbox, Reading};
 use super::wire::Wire;
 
-/// What all peers read into.
+/// The read buffer shared by all clients.
 pub type Buffer = Rc<RefCell<Vec<u8>>>;
 
-/// One client.
+/// The future that serves one client connection.
 pub struct Peer {
     wire: Wire,
     hub: Rc<RefCell<Hub>>,
     buffer: Buffer,
     mailbox: Rc<Mailbox>,
     to: Port,
-    /// By which host it is told of the nodes, if not by their own.
+    /// The host announced to this client in node addresses, if not the nodes' own.
     host: Option<IpAddr>,
-    /// Its connection, as soon as there is one in the world.
+    /// The simulated connection, once it has been opened.
     conn: Option<ConnId>,
 }
 
@@ -54,7 +54,7 @@ impl Peer {
         Peer { wire, hub, buffer, mailbox, to, host, conn: None }
     }
 
-    /// Does what can be done now. Ready when the connection is over.
+    /// Writes queued output and reads at most once. Ready when the connection has ended.
     fn turn(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         ready!(self.wire.greet(context))?;
         loop {
@@ -81,12 +81,12 @@ impl Peer {
                 },
             }
         }
-        // The others have their turn first.
+        // Yield to the other clients.
         context.waker().wake_by_ref();
         Poll::Pending
     }
 
-    /// Reads once; whether the client is still there.
+    /// Reads once and passes the bytes to the hub. `Ready(false)` means end of stream.
     fn read(&mut self, context: &mut Context<'_>) -> io::Result<Poll<bool>> {
         let mut buffer = self.buffer.borrow_mut();
         let mut into = ReadBuf::new(&mut buffer);
@@ -103,7 +103,7 @@ impl Peer {
         }
     }
 
-    /// Writes what waits, as far as the socket takes it. Ready when all is sent.
+    /// Writes queued output until the socket would block. Ready when everything is flushed.
     fn write(&mut self, context: &mut Context<'_>) -> io::Result<Poll<()>> {
         while self.mailbox.bytes() > 0 {
             let wire = &mut self.wire;
@@ -122,7 +122,7 @@ impl Peer {
         }
     }
 
-    /// Ends the connection at once; what was not sent is not.
+    /// Makes closing the socket send a TCP reset, discarding unsent data.
     fn reset(&mut self) -> io::Result<()> {
         match self.wire.socket() {
             Some(socket) => socket2::SockRef::from(socket).set_linger(Some(Duration::ZERO)),
@@ -138,14 +138,14 @@ impl Future for Peer {
         self.mailbox.awake(context.waker());
         let turn = self.turn(context);
         self.mailbox.asleep();
-        // A socket that fails is a connection that is over: there is nobody to tell.
+        // A socket error just ends the connection.
         turn.map(|_| ())
     }
 }
 
 impl Drop for Peer {
     fn drop(&mut self) {
-        // While something else is wrong, the hub may be in use.
+        // The hub may still be borrowed during a panic.
         if let Ok(mut hub) = self.hub.try_borrow_mut() {
             hub.leave(self.conn);
         }

@@ -1,8 +1,8 @@
-//! The record: all that came from outside, written to a file while it happens.
+//! `--record`: writes all external input to a file as it happens.
 //!
-//! A few times a second the lines of what was done since are added, so a server that is killed
-//! leaves a record that lacks a moment and its last line; `hashslot run` plays it as far as it
-//! goes. If the file cannot be written the cluster goes on, and says so.
+//! New inputs are appended a few times a second, so a killed server leaves a record that lacks only
+//! the most recent ones and the last line; `hashslot run` replays it as far as it goes. If the file
+//! cannot be written, the cluster keeps running and reports the error.
 
 use std::fs::{self, File};
 use std::io::{self, Write};
@@ -18,23 +18,23 @@ use crate::errln;
 use crate::failure::Failure;
 use crate::file::set_aside;
 
-/// A file that is being written.
+/// A record file that is being written.
 #[derive(Debug)]
 pub struct Record {
     path: PathBuf,
     file: File,
     scribe: Option<Scribe>,
-    /// Its memory is used again.
+    /// The write buffer, reused between flushes.
     text: String,
     bytes: u64,
     redactor: Redactor,
-    /// Whether an input was changed, so that the record has another digest than the run.
+    /// Whether an input was redacted, so that the record's digest differs from the run's.
     is_redacted: bool,
     failed: Option<String>,
 }
 
 impl Record {
-    /// A new file. A record that was there before gets another name.
+    /// Creates the record file. An existing record is renamed first.
     pub fn create(path: &Path) -> Result<Record, Failure> {
         let old = set_aside(path)
             .map_err(|why| Failure::new(format!("{why}; name another file with --record")))?;
@@ -55,14 +55,14 @@ impl Record {
         Ok(Record { path, file, scribe, text, bytes: 0, redactor, is_redacted: false, failed })
     }
 
-    /// The lines before the first input.
+    /// Writes the header, before the first input.
     pub fn begin(&mut self, session: &Session) {
         self.redactor = Redactor::of(&session.setup().config);
         self.scribe = Some(Scribe::new(session, &mut self.text));
         self.write();
     }
 
-    /// Adds what was done since.
+    /// Appends the inputs since the last call.
     pub fn catch_up(&mut self, session: &Session) {
         let Some(scribe) = &mut self.scribe else { return };
         if let Err(forgotten) = scribe.catch_up(session, &mut self.text) {
@@ -71,7 +71,7 @@ impl Record {
         self.write();
     }
 
-    /// Adds the last line.
+    /// Writes the last line, with the digest, and syncs the file.
     pub fn end(mut self, session: &Session) -> io::Result<()> {
         let Some(scribe) = self.scribe.take() else { return Ok(()) };
         if let Err(forgotten) = scribe.finish(session, &mut self.text) {
@@ -113,7 +113,7 @@ impl Record {
     }
 }
 
-/// Opens an empty file, or a device, that only its owner can read.
+/// Opens an empty file or a device for writing. A regular file is made readable by its owner only.
 fn open_private(path: &Path) -> io::Result<File> {
     let file =
         crate::file::open_new(path, true).or_else(|_| File::options().write(true).open(path))?;
@@ -124,7 +124,7 @@ fn open_private(path: &Path) -> io::Result<File> {
     Ok(file)
 }
 
-/// Plays a record to get its digest.
+/// Replays a record to compute its digest.
 fn digest_of(path: &Path) -> io::Result<u64> {
     let text = fs::read_to_string(path)?;
     let loader = Loader::new(&text, Level::Off, Budget::default(), |_| Span::MAX);

@@ -1,24 +1,25 @@
 //! Keeps the password of the nodes out of a record.
 //!
-//! Each argument that equals the password becomes a stand-in of the same length, in the settings
-//! and in what clients sent. So the record still plays, and its clients still log in.
+//! Each argument that equals the password is replaced with a dummy of the same length, in the
+//! settings and in client input. The record therefore still replays, and its clients still
+//! authenticate.
 
 use hashslot_core::node::Config;
 use hashslot_core::words::push_quoted;
 
-/// The passwords of a cluster, as a record spells them.
+/// Replaces a cluster's passwords in the text of a record.
 #[derive(Debug, Default)]
 pub struct Redactor(Vec<Secret>);
 
 #[derive(Debug)]
 struct Secret {
-    /// Verbatim, as in a `setting` line.
+    /// The password verbatim, as in a `setting` line.
     plain: String,
-    /// As inside a quoted argument.
+    /// The password as escaped inside a quoted argument.
     escaped: String,
 }
 
-/// What stands beside a whole argument in a step, an inline command or escaped RESP.
+/// The delimiters that can precede a whole argument in a step, an inline command or escaped RESP.
 const BEFORE: [&str; 4] = [" ", "\"", "\\n", ">"];
 const AFTER: [&str; 6] = [" ", "\"", "\\\"", "\\r", "\\n", "\n"];
 
@@ -33,7 +34,8 @@ impl Redactor {
         Redactor(secrets.collect())
     }
 
-    /// Redacts whole lines of a record; whether an input of the run was changed.
+    /// Redacts complete lines of a record in place. Returns whether an input of the run was
+    /// changed.
     pub fn apply(&self, text: &mut String) -> bool {
         let mut has_changed = false;
         for (Secret { plain, escaped }, letter) in self.0.iter().zip(["x", "y"]) {
@@ -47,7 +49,7 @@ impl Redactor {
                     line.to_owned()
                 }
                 first => {
-                    // The time and the connection of a `send` are no arguments.
+                    // The time and connection fields of a `send` line are not arguments.
                     let kept = if first == Some("send") { 3 } else { 1 };
                     let start =
                         line.split(' ').take(kept).map(|it| it.len() + 1).sum::<usize>() - 1;

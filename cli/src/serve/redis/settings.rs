@@ -1,4 +1,4 @@
-//! What can be chosen for a served cluster, and the setup that it means.
+//! The command-line options of a served cluster, and their conversion to a setup.
 
 use std::collections::hash_map::RandomState;
 use std::hash::{BuildHasher, Hasher};
@@ -22,9 +22,9 @@ use crate::file::first_line;
 use crate::node_settings::NodeSettings;
 use crate::{overwritten, profile};
 
-/// How long a packet takes between two processes of one machine.
+/// The packet delay between two processes on one machine.
 const LOOPBACK: Delay = Delay { latency: Span::from_micros(50), jitter: Span::from_micros(50) };
-/// As many nodes as one cluster may have.
+/// Maximum number of nodes in a served cluster.
 const NODES_MAX: u32 = 1_000;
 const EMPTY_NODES: u16 = 6;
 const FIRST_PORT: u16 = 7000;
@@ -145,13 +145,14 @@ impl RedisArgs {
         }
     }
 
-    /// What packets of real clients take, if not nothing.
+    /// Returns the packet delay between real clients and nodes, if `--latency` is given.
     pub fn client_delay(&self) -> Option<Delay> {
         let latency = self.latency?;
         Some(Delay { latency, jitter: self.jitter.unwrap_or(Span::ZERO) })
     }
 
-    /// Options that say different things of one setting, or of one file, are a mistake.
+    /// Rejects options that set the same setting twice, or that use one file as both input and
+    /// output.
     pub fn refuse_contradictions(&self) -> Result<(), Failure> {
         let has_password = self.password.is_some() || self.password_file.is_some();
         let own = [
@@ -172,12 +173,12 @@ impl RedisArgs {
         overwritten::refuse(("--record", self.record.as_deref()), password_file)
     }
 
-    /// The port of the first node, unless any will do.
+    /// Returns the port of the first node, or `None` if any free ports may be used.
     pub fn first_port(&self) -> Option<u16> {
         self.first_port.or((!self.ready_json).then_some(FIRST_PORT))
     }
 
-    /// The ports of all nodes, unless any will do.
+    /// Returns the port range of the nodes, or `None` if any free ports may be used.
     pub fn ports(&self) -> Option<RangeInclusive<u16>> {
         let first = self.first_port()?;
         let (masters, replicas, empty) = self.shape();
@@ -186,7 +187,7 @@ impl RedisArgs {
         Some(first..=u16::try_from(last).unwrap_or(u16::MAX))
     }
 
-    /// How many masters, replicas of each, and empty nodes there are.
+    /// Returns the number of masters, of replicas per master, and of empty nodes.
     fn shape(&self) -> (u16, u16, u16) {
         match (self.servers, self.empty, self.standalone) {
             (Some(servers), ..) => (0, 0, servers),
@@ -197,7 +198,8 @@ impl RedisArgs {
         }
     }
 
-    /// The password, if there is one; whoever is let in from elsewhere needs one.
+    /// Returns the password, if any. Fails if a non-loopback `bind` has neither a password nor
+    /// `--no-auth`.
     pub fn secret(&self, bind: IpAddr) -> Result<Option<String>, Failure> {
         let secret = match (&self.password, &self.password_file) {
             (Some(password), _) => Some(password.clone()),
@@ -216,12 +218,12 @@ impl RedisArgs {
         Ok(secret)
     }
 
-    /// The address by which clients are told of the nodes, if it was chosen and is no name.
+    /// Returns the value of `--announce` if it is an IP address.
     pub fn announced_ip(&self) -> Option<IpAddr> {
         self.announce.as_deref()?.parse().ok()
     }
 
-    /// What the nodes need to speak TLS, if they are to.
+    /// Returns the TLS acceptor if `--tls` is given, generating certificates if there are none.
     pub fn acceptor(&self, bind: IpAddr) -> Result<Option<TlsAcceptor>, Failure> {
         let Some(folder) = &self.tls else { return Ok(None) };
         let usual = ["localhost", "127.0.0.1", "::1"].map(str::to_owned);
@@ -240,7 +242,7 @@ impl RedisArgs {
         })
     }
 
-    /// The cluster that is asked for; its clocks are set later.
+    /// Builds the cluster setup from the options. The epoch of its clocks is set later.
     pub fn setup(&self, secret: Option<&str>) -> Result<Setup, Failure> {
         let (masters, replicas, empty) = self.shape();
         let nodes = u32::from(masters) * (1 + u32::from(replicas)) + u32::from(empty);
@@ -283,12 +285,12 @@ impl RedisArgs {
     }
 }
 
-/// Short enough to be typed again.
+/// Returns a random seed that is short enough to retype.
 fn any_seed() -> u64 {
     RandomState::new().build_hasher().finish() % 1_000_000
 }
 
-/// A speed as people write it, in percent.
+/// Parses a speed such as `2`, `0.5` or `10x` into percent.
 pub fn speed_percent(text: &str) -> Result<u32, String> {
     let wrong = "write a number from 0.1 to 1000, as in 2 or 0.5, or 0";
     let times: f64 = text.trim_end_matches('x').parse().map_err(|_| wrong)?;

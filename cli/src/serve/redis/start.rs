@@ -1,5 +1,5 @@
-//! Starting a served cluster: ports first, since they may be taken; then the cluster, which forms
-//! by the real protocol before anybody is let in; then its clock, set to the wall's.
+//! Starts a served cluster: binds the ports first, since they may be taken; then forms the cluster
+//! by the real protocol, before accepting clients; then aligns its clock with the wall clock.
 
 use std::io;
 use std::net::{IpAddr, TcpListener};
@@ -21,22 +21,23 @@ use super::settings::RedisArgs;
 use super::thread::{self, Plan};
 use crate::failure::Failure;
 
-/// Larger clusters are formed once only, and their clocks are right to a few seconds.
+/// The largest cluster that is formed an extra time to measure its formation time. The clocks of
+/// larger ones are off by a few seconds.
 const FORMED_TWICE_MAX: u16 = 50;
 const SECOND_MICROS: u64 = 1_000_000;
-/// Below those that systems give to whoever connects somewhere.
+/// The ports tried when any will do; below the ephemeral range.
 const FREE_PORTS: Range<u16> = 20_000..31_000;
 
-/// A cluster that real clients can talk to.
+/// A running simulated cluster that accepts real clients.
 pub struct Served {
     pub control: Control,
     pub thread: JoinHandle<io::Result<()>>,
     pub setup: Setup,
-    /// The password, for the page.
+    /// The password of the nodes, which the HTTP server also requires.
     pub secret: Option<String>,
 }
 
-/// Starts the cluster that the command line asks for.
+/// Starts the cluster described by the command-line options.
 pub fn start(args: &RedisArgs, bind: IpAddr) -> Result<Served, Failure> {
     let secret = args.secret(bind)?;
     let tls = args.acceptor(bind)?;
@@ -60,7 +61,7 @@ pub fn start(args: &RedisArgs, bind: IpAddr) -> Result<Served, Failure> {
     slow_down(args, &mut session);
     let shown = setup.epoch + session.now().since(Time::ZERO);
     let behind = wall_clock().since(shown);
-    // Where time passes only in steps, the same steps give the same run.
+    // At speed 0, ignore the wall clock, so that the same steps give the same run.
     let ahead = if origin.is_some() && args.speed > 0 { behind } else { Span::ZERO };
     let clock = Clock::new(Instant::now(), session.now() + ahead, args.speed);
     let place = Whereabouts { bind, announced: args.announced_ip(), tls };
@@ -70,8 +71,9 @@ pub fn start(args: &RedisArgs, bind: IpAddr) -> Result<Served, Failure> {
     Ok(Served { control, thread, setup, secret })
 }
 
-/// Sets the nodes' clocks so that they show the wall's time, to the second, when the cluster has
-/// formed; when that is. What is left, below a second, the served cluster's clock makes up for.
+/// Sets the epoch so that the nodes' clocks match the wall clock, to the second, once the cluster
+/// has formed. Returns the formation time, or `None` for a large cluster. The served cluster's
+/// clock corrects the sub-second remainder.
 fn set_clocks(setup: &mut Setup) -> Result<Option<Time>, Failure> {
     let now = wall_clock();
     setup.epoch = whole_seconds(now);
@@ -100,7 +102,7 @@ fn whole_seconds(time: Time) -> Time {
     Time::from_micros(time.micros() / SECOND_MICROS * SECOND_MICROS)
 }
 
-/// Makes the way to and from all nodes as slow as it was asked for.
+/// Applies `--latency` and `--jitter` to the links between real clients and all nodes.
 fn slow_down(args: &RedisArgs, session: &mut Session) {
     let Some(delay) = args.client_delay() else { return };
     let ports: Vec<Port> = session.world().servers().map(|(_, port, _)| port).collect();
@@ -112,7 +114,8 @@ fn slow_down(args: &RedisArgs, session: &mut Session) {
     }
 }
 
-/// A listener for each node; all of them, or an error that names the port.
+/// Binds a listener for each node on consecutive ports from `first`. The error names the port that
+/// failed.
 fn open_all(bind: IpAddr, first: u16, nodes: u16) -> Result<Vec<(Port, TcpListener)>, Failure> {
     let mut listeners = Vec::new();
     for number in (first..).take(usize::from(nodes)) {
@@ -129,8 +132,8 @@ fn open_all(bind: IpAddr, first: u16, nodes: u16) -> Result<Vec<(Port, TcpListen
     Ok(listeners)
 }
 
-/// The same on the first free ports: tests that run one after the other get the same ones each
-/// time, and so the same run, for the nodes' random numbers depend on their names.
+/// Binds a listener for each node on the first free range of ports. Consecutive tests thus get the
+/// same ports and the same run, since the nodes' RNG streams depend on their ports.
 fn open_free(bind: IpAddr, nodes: u16) -> Result<Vec<(Port, TcpListener)>, Failure> {
     let mut firsts = FREE_PORTS.step_by(usize::from(nodes));
     loop {

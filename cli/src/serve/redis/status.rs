@@ -1,42 +1,42 @@
-//! How the server itself is doing: numbers that no view of the world has.
+//! Statistics of the server itself, which no view of the simulated world contains.
 
 use hashslot_core::words::Span;
 
 use super::clock::Flow;
 
-/// Everything that is told of the hub.
+/// The clock state and connection statistics of a served cluster.
 #[derive(Clone, Debug)]
 pub struct Status {
     pub flow: Flow,
     pub speed_percent: u32,
-    /// How far the world is behind the clock, in its own time.
+    /// How far the world lags behind the clock, in simulated time.
     pub behind: Span,
-    /// How much of the clock's time was given up because the world could not keep up.
+    /// The total simulated time skipped because the simulation could not keep up.
     pub given_up: Span,
-    /// Connections of real clients, now and ever.
+    /// The number of real clients that are currently connected.
     pub clients: usize,
     pub opened: u64,
-    /// Connections for which there was no room.
+    /// The number of connections rejected because of the client limit.
     pub refused: u64,
-    /// Connections that were closed because of what waited to be read, or was sent and not used.
+    /// The number of connections closed for exceeding an output limit.
     pub closed_for_output: u64,
     pub closed_for_input: u64,
     pub output_bytes: usize,
     pub record: Option<RecordStatus>,
-    /// What a person should know and cannot see elsewhere, such as a port that was lost.
+    /// Problems that are not visible elsewhere, such as a port that could not be reopened.
     pub troubles: Vec<String>,
 }
 
-/// How the record is doing.
+/// The state of the `--record` file.
 #[derive(Clone, Debug)]
 pub struct RecordStatus {
     pub file: String,
     pub bytes: u64,
-    /// Why no more is written, if so.
+    /// The error that stopped the recording, if any.
     pub failed: Option<String>,
 }
 
-/// Why something was not done, and what would have been.
+/// The reason why a script line was refused, with a help text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Refused {
     pub error: String,

@@ -1,4 +1,4 @@
-//! The thread that has the world: hub, doors and peers, and what lets time pass between them.
+//! The simulation thread: the event loop that runs the hub, the listeners and the client tasks.
 
 use std::cell::RefCell;
 use std::io;
@@ -20,22 +20,23 @@ use super::hub::{Hub, Next};
 use super::limits::READ_BYTES;
 use super::record::Record;
 
-/// How often the record is written out, and lost ports are tried again.
+/// The interval at which the record is flushed and throttled clients are rechecked.
 const HOUSEKEEPING: Duration = Duration::from_millis(200);
-/// Even if nothing will ever happen.
+/// The longest sleep of the event loop, even if no event is scheduled.
 const LONGEST: Duration = Duration::from_secs(1);
 
-/// What the thread starts with.
+/// The initial state of the simulation thread.
 pub struct Plan {
     pub session: Session,
     pub clock: Clock,
     pub record: Option<Record>,
     pub place: Whereabouts,
-    /// Those that do not block.
+    /// The bound, non-blocking listener of each node.
     pub listeners: Vec<(Port, TcpListener)>,
 }
 
-/// Starts it. It ends when it is told to; the result says whether all went well.
+/// Spawns the simulation thread, which runs until it is stopped. The thread's result is an error if
+/// the simulator or the record failed.
 pub fn start(plan: Plan) -> io::Result<(Control, JoinHandle<io::Result<()>>)> {
     let (control, commands) = Control::new();
     let work = move || {
@@ -86,7 +87,7 @@ async fn live(plan: Plan, mut commands: mpsc::Receiver<Command>) -> io::Result<(
 }
 
 async fn obey(command: Command, hub: &Rc<RefCell<Hub>>, doors: &mut Doors) {
-    // Whoever asked may have left meanwhile.
+    // The requester may be gone, so send errors are ignored.
     match command {
         Command::Look(answer) => {
             let hub = hub.borrow();
@@ -96,7 +97,7 @@ async fn obey(command: Command, hub: &Rc<RefCell<Hub>>, doors: &mut Doors) {
         }
         Command::Do(line, answer) => {
             let printed = hub.borrow_mut().perform(&line);
-            // Who is told that a node is dead finds its port closed, and its connections as well.
+            // Close the port and connections of a killed node before responding.
             doors.tend();
             tokio::task::yield_now().await;
             let _ = answer.send(printed);

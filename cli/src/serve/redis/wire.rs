@@ -1,4 +1,4 @@
-//! What a client's bytes go through: the socket alone, or TLS on it.
+//! A client's transport: plain TCP or TLS.
 
 use std::future::Future;
 use std::io::{self, IoSlice};
@@ -17,7 +17,7 @@ use tokio_rustls::{Accept, TlsAcceptor};
 
 use crate::certificates::{KEY, NODE};
 
-/// Reads the certificates of a folder.
+/// Builds a TLS acceptor from the certificate and key in a directory.
 pub fn acceptor(folder: &Path) -> io::Result<TlsAcceptor> {
     let node = CertificateDer::pem_file_iter(folder.join(NODE)).map_err(io::Error::other)?;
     let node = node.collect::<Result<Vec<_>, _>>().map_err(io::Error::other)?;
@@ -33,7 +33,7 @@ pub fn acceptor(folder: &Path) -> io::Result<TlsAcceptor> {
 
 pub enum Wire {
     Plain(TcpStream),
-    /// The two sides agree on their keys.
+    /// The TLS handshake is in progress.
     Greeting(Box<Accept<TcpStream>>),
     Secure(Box<TlsStream<TcpStream>>),
 }
@@ -46,7 +46,7 @@ impl Wire {
         }
     }
 
-    /// Ready when bytes can go through.
+    /// Drives the TLS handshake, if any. Ready when the transport can carry data.
     pub fn greet(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         if let Wire::Greeting(accept) = self {
             let stream = ready!(Pin::new(accept.as_mut()).poll(context))?;
@@ -67,7 +67,8 @@ impl Wire {
         }
     }
 
-    /// Writes what it takes now. If it takes nothing, the task is woken when it does.
+    /// Writes without blocking. On `WouldBlock`, the task is woken when the socket becomes
+    /// writable.
     pub fn write(
         &mut self,
         context: &mut Context<'_>,
@@ -84,7 +85,7 @@ impl Wire {
         }
     }
 
-    /// Sends what was written and is still here. Ready when nothing is left.
+    /// Flushes buffered TLS data. Ready when nothing is left.
     pub fn flush(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         match self {
             Wire::Plain(_) | Wire::Greeting(_) => Poll::Ready(Ok(())),
@@ -108,7 +109,7 @@ fn write_plain(
 ) -> io::Result<usize> {
     loop {
         let written = match slices {
-            // The kernel does this one faster.
+            // A plain write is faster than a vectored one.
             [one] => socket.try_write(one),
             several => socket.try_write_vectored(several),
         };
