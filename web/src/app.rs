@@ -1,8 +1,8 @@
-//! The whole page: where the parts stand.
+//! The root component, which lays out the web app.
 //!
-//! The parts ask the lab through the [`Asker`] in the context, get plain data, and draw it; so each
-//! can be read by itself. There are two labs, one for each of the page's [`Worlds`]; the parts are
-//! given that of the world which is shown, and know nothing of the other one.
+//! Components send requests to the lab through the [`Asker`] in the context and render the plain
+//! data that comes back, so each can be read on its own. There is one lab for each of the two
+//! [`Worlds`]; components get only the lab of the shown world.
 
 use std::rc::Rc;
 
@@ -37,13 +37,13 @@ use crate::written::use_written_lesson;
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub offer: Offer,
-    /// What is to be said of the page itself.
+    /// A notice about the web app itself, shown at startup.
     pub notice: Option<&'static str>,
     /// The first paragraphs of the lesson, which `intro.js` showed while the module loaded.
     pub intro: Option<Element>,
 }
 
-/// The page.
+/// The root component.
 #[component]
 pub fn App(props: &Props) -> Html {
     let (here, page) = use_lab(World::Page);
@@ -75,7 +75,7 @@ pub fn App(props: &Props) -> Html {
         model.desk.is_presenting.then_some("presenting"),
         (worlds.shown == World::Served).then_some("served"),
     );
-    // Each terminal stays, closed or not, so that what stands in it is there when one comes back.
+    // Both terminals stay mounted, open or closed, so that they keep their contents.
     let terminal = |world: World, model: &Model, asker: &Asker| {
         let is_open = model.desk.is_terminal_open && worlds.shown == world;
         html! {
@@ -104,7 +104,7 @@ pub fn App(props: &Props) -> Html {
     }
 }
 
-/// All parts but the terminals, of the world that is shown.
+/// Renders the components of the shown world, except for the terminals.
 fn parts(
     model: &Model,
     here: &Model,
@@ -155,7 +155,7 @@ fn parts(
     }
 }
 
-/// What is known of a world, and the way to its lab.
+/// Hook: the UI state and the request client of one world.
 #[hook]
 fn use_lab(world: World) -> (UseReducerHandle<Model>, Asker) {
     let model = use_reducer(Model::default);
@@ -163,7 +163,7 @@ fn use_lab(world: World) -> (UseReducerHandle<Model>, Asker) {
     (model, (*asker).clone())
 }
 
-/// Says what there is to say, and asks once which version answers, and which lessons there are.
+/// Hook: on mount, shows the startup notice and requests the engine version and the lesson list.
 #[hook]
 fn use_first_questions(asker: &Asker, notice: Option<&'static str>) {
     let asker = asker.clone();
@@ -174,7 +174,8 @@ fn use_first_questions(asker: &Asker, notice: Option<&'static str>) {
     });
 }
 
-/// Passes text, pointers and set-up without a press, once the stage has caught up.
+/// Hook: advances past prose, `look` blocks and setup blocks automatically, once playback has
+/// caught up.
 #[hook]
 fn use_reading(model: &UseReducerHandle<Model>, asker: &Asker) {
     let open = model.lesson.as_ref().zip(model.shown.as_ref()).filter(|_| model.hold.is_none());
@@ -188,7 +189,8 @@ fn use_reading(model: &UseReducerHandle<Model>, asker: &Asker) {
     let asker = asker.clone();
     use_effect_with(ask, move |ask| {
         match ask {
-            // Reading moves nothing on the stage, not even one that a link has opened in the past.
+            // Advancing past prose must not move the stage, even if a link opened it at an earlier
+            // time.
             Some((.., Ask::Continue)) => asker.play(Ask::Continue),
             Some((.., ask)) => asker.act(ask.clone()),
             None => {}
@@ -196,19 +198,19 @@ fn use_reading(model: &UseReducerHandle<Model>, asker: &Asker) {
     });
 }
 
-/// What the says line has to say beyond events. A lesson that could not be opened is said where
-/// the lesson would stand.
+/// The error to show in the status line, if any. A lesson that failed to open is reported in the
+/// lesson column instead.
 fn said_trouble(model: &Model) -> Option<AttrValue> {
     match &model.trouble {
         Some(Trouble::Lost) => Some("The simulation has stopped.".into()),
-        // What was refused then was refused for this reason.
+        // Requests fail while the server is disconnected, so report the cause instead.
         _ if model.far_end.is_away() => Some(AWAY.into()),
         Some(Trouble::Refused(hint)) if model.lesson.is_some() => Some(hint.clone()),
         _ => None,
     }
 }
 
-/// Said of the copy that the browser kept, since the server does not answer.
+/// The notice shown when the server is unreachable and the app was loaded from the browser's cache.
 pub const KEPT: &str = concat!(
     "The server does not answer. This is the copy that your browser kept, version ",
     env!("CARGO_PKG_VERSION"),

@@ -1,7 +1,7 @@
-//! How a part of the page asks the lab: one handle, given to all parts through a context.
+//! The request client through which components talk to the lab, shared through a Yew context.
 //!
-//! What concerns the whole page (what is shown, what the lesson does) goes through the model; what
-//! only one part wants to know (a list, a map) comes back to it alone.
+//! Responses that affect the whole app (the shown state, the lesson) are dispatched to the model.
+//! Responses that only one component needs (a list, a map) go to that component's callback.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -14,7 +14,8 @@ use crate::lab::{Answer, Ask};
 use crate::model::{Action, Model};
 use crate::worlds::World;
 
-/// The way to the lab and to the model; clones share it.
+/// Sends requests to one lab and dispatches the responses to the model. Clones share the
+/// connection.
 #[derive(Clone)]
 pub struct Asker {
     carrier: Carrier,
@@ -28,29 +29,29 @@ impl PartialEq for Asker {
     }
 }
 
-/// What is remembered of the lab.
+/// State shared by all clones of an [`Asker`].
 #[derive(Default)]
 struct Kept {
-    /// The lab as a text, as it was after the last deed.
+    /// The lab serialized as a link after the last action; restored by [`Asker::stop`].
     link: Option<String>,
-    /// What the address asked for last.
+    /// The URL fragment that was opened last.
     address: Option<String>,
-    /// Whether the person was told that their place cannot be kept.
+    /// Whether the user has been warned that progress cannot be saved.
     is_warned: bool,
     /// Whether the stage is playing.
     is_playing: bool,
 }
 
-/// How one comes to an address.
+/// Whether a URL fragment differs from the one that was opened last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Came {
     Anew,
-    /// It is what the lab has open already.
+    /// The lab already has this fragment open.
     Again,
 }
 
 impl Asker {
-    /// The way to the lab of a world.
+    /// Creates the client for the lab of `world`.
     pub fn new(world: World, model: UseReducerDispatcher<Model>) -> Asker {
         let told = model.clone();
         let on_fate = move |fate: Fate| told.dispatch(Action::Met(fate));
@@ -61,36 +62,36 @@ impl Asker {
         Asker { carrier, model, kept: Rc::default() }
     }
 
-    /// Connects to the server, unless that was done before.
+    /// Connects to the server. Later calls do nothing.
     pub fn connect(&self) {
         self.carrier.connect();
     }
 
-    /// Whether anything was asked that is not answered yet.
+    /// Whether any request is pending.
     pub fn is_waiting(&self) -> bool {
         self.carrier.is_waiting()
     }
 
-    /// Asks to look at something: time stands still at what comes back.
+    /// Sends a request and pauses playback at the state that it returns.
     pub fn look(&self, ask: Ask) {
         let model = self.model.clone();
         model.dispatch(Action::Look);
         self.carrier.send(ask, move |answer| model.dispatch(Action::Answered(answer)));
     }
 
-    /// Asks to go on in time, as part of the play.
+    /// Sends a request without changing the playback mode; the response goes to the model.
     pub fn play(&self, ask: Ask) {
         let model = self.model.clone();
         self.carrier.send(ask, move |answer| model.dispatch(Action::Answered(answer)));
     }
 
-    /// Looks at the present of a served cluster again. What was said before stays said.
+    /// Polls the current state of a served cluster, without clearing the status message.
     pub fn watch(&self) {
         let model = self.model.clone();
         self.carrier.send(Ask::Show, move |answer| model.dispatch(Action::Watched(answer)));
     }
 
-    /// Asks to do something in the world, or in the lesson: the stage follows by itself.
+    /// Sends an action on the world or the lesson; the stage then plays its outcome automatically.
     pub fn act(&self, ask: Ask) {
         self.act_then(ask, |_| ());
     }
@@ -105,8 +106,8 @@ impl Asker {
         self.kept.borrow_mut().is_playing = is_playing;
     }
 
-    /// The same as [`Asker::act`], and passes the answer to `on_answer`. A line acts at the shown
-    /// moment; while the stage plays, it acts after all that is being played.
+    /// Sends an action like [`Asker::act`], and also passes the response to `on_answer`. A script
+    /// line runs at the shown time, or, during playback, at the end of the run.
     pub fn act_then(&self, ask: Ask, on_answer: impl FnOnce(&Answer) + 'static) {
         if self.kept.borrow().is_playing && matches!(ask, Ask::Do { .. }) {
             self.fetch(Ask::Seek { elapsed: Span::MAX }, drop);
@@ -118,47 +119,48 @@ impl Asker {
         });
     }
 
-    /// Asks for something that only the asker wants to know.
+    /// Sends a request whose response goes only to `on_answer`, not to the model.
     pub fn fetch(&self, ask: Ask, on_answer: impl FnOnce(Answer) + 'static) {
         self.carrier.send(ask, on_answer);
     }
 
-    /// Remembers the lab as it is, to be opened again should the next deed take too long.
+    /// Stores a checkpoint of the lab, which [`Asker::stop`] restores if the next action takes too
+    /// long.
     pub fn keep(&self, link: String) {
         self.kept.borrow_mut().link = Some(link);
     }
 
-    /// What the address asked for last.
+    /// The URL fragment that was opened last; empty if there is none.
     pub fn address(&self) -> String {
         self.kept.borrow().address.clone().unwrap_or_default()
     }
 
-    /// Remembers what the address asks for.
+    /// Records the URL fragment being opened, and returns whether it equals the previous one.
     pub fn come_to(&self, address: &str) -> Came {
         let before = self.kept.borrow_mut().address.replace(address.to_owned());
         if before.as_deref() == Some(address) { Came::Again } else { Came::Anew }
     }
 
-    /// Says something that must not be missed, the first time.
+    /// Shows a notice on the first call; later calls do nothing.
     pub fn warn_once(&self, text: &'static str) {
         if !std::mem::replace(&mut self.kept.borrow_mut().is_warned, true) {
             self.tell(Action::Notice(Some(text.into())));
         }
     }
 
-    /// For how many ms the simulation has been busy with one thing.
+    /// The age of the oldest pending request, in ms.
     pub fn busy_ms(&self) -> f64 {
         self.carrier.silence()
     }
 
-    /// Breaks off what the simulation is busy with, and goes back to before it.
+    /// Aborts the running computation by restarting the worker, and restores the last checkpoint.
     pub fn stop(&self) {
         self.carrier.restart();
         let model = self.model.clone();
         model.dispatch(Action::Busy(false));
         let kept = self.kept.borrow().link.clone();
         let Some(source) = kept else {
-            // The same address may be asked for again.
+            // Allow the same URL fragment to be opened again.
             self.kept.borrow_mut().address = None;
             return model.dispatch(Action::Say("Stopped. Choose a lesson to continue.".into()));
         };
@@ -168,20 +170,20 @@ impl Asker {
         });
     }
 
-    /// Tells the model.
+    /// Dispatches an action to the model.
     pub fn tell(&self, action: Action) {
         self.model.dispatch(action);
     }
 }
 
-/// The handle of the page that this part belongs to.
+/// Hook: the [`Asker`] from the context.
 #[hook]
 pub fn use_asker() -> Asker {
     use_context::<Asker>().expect("the whole page lies in the context")
 }
 
-/// The answer to a question, asked again whenever the question or `moment` changes; meanwhile the
-/// last one. `moment` is what is shown, as the answer is about that.
+/// Hook: the response to `ask`, requested again whenever `ask` or `moment` changes. `moment`
+/// identifies the shown state. Returns the previous response while a request is pending.
 #[hook]
 pub fn use_answer<T: PartialEq + 'static>(ask: Option<Ask>, moment: T) -> Option<Rc<Answer>> {
     let asker = use_asker();
@@ -192,7 +194,7 @@ pub fn use_answer<T: PartialEq + 'static>(ask: Option<Ask>, moment: T) -> Option
         *newest.borrow_mut() += 1;
         let number = *newest.borrow();
         if let Some(ask) = ask {
-            // An answer that came late is not wanted any more.
+            // Ignore the response if a newer request has superseded it.
             let newest = newest.clone();
             asker.fetch(ask.clone(), move |answer| {
                 if *newest.borrow() == number {

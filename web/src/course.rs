@@ -1,4 +1,4 @@
-//! The course that the page belongs to: the built-in lessons, or those of a teacher's folder.
+//! The course's lesson list: the built-in lessons, or those of a teacher's folder.
 
 use std::rc::Rc;
 
@@ -13,9 +13,10 @@ use crate::texts;
 /// A lesson of the course.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Entry {
-    /// What its progress is stored under.
+    /// The storage key of the lesson's progress.
     pub key: String,
-    /// Its key in releases that published the notes for the teacher, if it has any.
+    /// The storage key used by releases that published the lesson with its teacher's notes, if it
+    /// has any.
     pub former_key: Option<String>,
     /// The URL fragment that opens it.
     pub address: String,

@@ -1,4 +1,5 @@
-//! Crash reports. After a panic the module cannot draw any more, so `boot.js` shows the report.
+//! Crash reports. After a panic the wasm module cannot render any more, so `boot.js` shows the
+//! report.
 
 use gloo::console;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -10,7 +11,8 @@ extern "C" {
     pub fn report(error: &str);
 }
 
-/// Reports every panic of the page's own thread. Yew would replace a hook that is set directly.
+/// Installs a hook that reports every panic of the main thread. It goes through Yew, which would
+/// replace a hook that is set directly.
 pub fn install_panic_hook() {
     yew::set_custom_panic_hook(Box::new(|panic| {
         let error = panic.to_string();

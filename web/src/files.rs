@@ -1,4 +1,4 @@
-//! Files: what is dropped on the page is opened, and what the page has can be saved.
+//! Opens dropped or selected files, and saves files as downloads.
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::{body, document};
@@ -14,10 +14,11 @@ use crate::model::Action;
 use crate::places::open_file;
 use crate::worlds::{World, Worlds};
 
-/// A larger file is not even read: what a page plays has to fit into its memory, several times.
+/// The maximum size of a file to open, in bytes: a run has to fit into the browser's memory several
+/// times.
 const FILE_MAX: f64 = 8_000_000.0;
 
-/// Opens what is dropped anywhere on the page.
+/// Hook: opens a file that is dropped anywhere in the window.
 #[hook]
 pub fn use_dropped_files(worlds: &Worlds) {
     use_effect_with(worlds.clone(), move |worlds| {
@@ -35,7 +36,7 @@ pub fn use_dropped_files(worlds: &Worlds) {
     });
 }
 
-/// Opens the first of some files in the page's own world.
+/// Opens the first file of a list in the in-browser world.
 pub fn open_first(files: Option<FileList>, worlds: &Worlds) {
     let asker = &worlds.page;
     if worlds.shown != World::Page {
@@ -69,11 +70,11 @@ fn open(file: File, asker: Asker) {
     });
 }
 
-/// Lets the browser save a text as a file.
+/// Saves a text as a downloaded file.
 pub fn save(name: &str, text: &str) {
     let parts = Array::of1(&JsValue::from_str(text));
     let options = BlobPropertyBag::new();
-    // With the type of a text, some browsers add `.txt` to the name.
+    // With a text MIME type, some browsers add `.txt` to the name.
     options.set_type("application/octet-stream");
     let saved = Blob::new_with_str_sequence_and_options(&parts, &options)
         .and_then(|blob| Url::create_object_url_with_blob(&blob))
@@ -86,7 +87,7 @@ pub fn save(name: &str, text: &str) {
     }
 }
 
-/// Lets the browser save what is at an address.
+/// Downloads `url` as a file called `name`.
 pub fn download(name: &str, url: &str) -> Result<(), JsValue> {
     let link: HtmlAnchorElement = document().create_element("a")?.unchecked_into();
     link.set_href(url);

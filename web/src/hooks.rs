@@ -1,4 +1,4 @@
-//! What the page listens to besides its own parts: the keyboard, the clock, and the screen.
+//! App-wide hooks: keyboard shortcuts, playback timers, the document title and media queries.
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::{Interval, Timeout};
@@ -20,10 +20,11 @@ use crate::moves::Move;
 const COMMAND_MS: u32 = 600;
 const EVENT_MS: u32 = 900;
 const DECISION_MS: u32 = 1_500;
-/// How often the picture moves in a steady pace.
+/// The update interval of constant-speed playback, in ms.
 const TICK_MS: u32 = 100;
 
-/// The name of the page is that of what is open, so that tabs and bookmarks can be told apart.
+/// Hook: sets the document title to the open lesson's, so that tabs and bookmarks can be told
+/// apart.
 #[hook]
 pub fn use_title(model: &Model) {
     let title = model.lesson.as_ref().map(|lesson| lesson.front.title.clone());
@@ -33,10 +34,10 @@ pub fn use_title(model: &Model) {
     });
 }
 
-/// Above this many ms the page says that the simulation is busy, and offers to stop it.
+/// The time in ms after which a pending request is reported as busy, with a button to stop it.
 const PATIENCE_MS: f64 = 2_000.0;
 
-/// Watches whether the simulation is busy with one thing for too long.
+/// Hook: polls the age of the oldest pending request and updates the model's busy flag.
 #[hook]
 pub fn use_patience(asker: &Asker) {
     let asker = asker.clone();
@@ -53,7 +54,7 @@ pub fn use_patience(asker: &Asker) {
     });
 }
 
-/// Shows what comes next after a while, again and again, as long as the page plays.
+/// Hook: drives playback by requesting the next event or time interval after a delay.
 #[hook]
 pub fn use_motion(model: &UseReducerHandle<Model>, asker: &Asker) {
     let pace = model.pace;
@@ -67,7 +68,7 @@ pub fn use_motion(model: &UseReducerHandle<Model>, asker: &Asker) {
             *is_following && shown.as_ref().is_some_and(|it| it.lesson.horizon.is_some());
         let (pause_ms, ask) = match pace {
             Pace::Story | Pace::Film => (shown.as_deref().map_or(0, dwell_ms), next),
-            // A steady pace would run past the horizon.
+            // Constant-speed playback would run past the horizon of an open prediction.
             Pace::Steady(_) if has_horizon => (COMMAND_MS, next),
             Pace::Steady(rate) => {
                 let micros = rate * f64::from(TICK_MS) * 1000.0;
@@ -94,8 +95,8 @@ fn dwell_ms(shown: &Shown) -> u32 {
     }
 }
 
-/// The keys of the page: space, `.` and `,`, `>` and `<`, Home; the terminal, the sheets, and
-/// Escape, which closes what lies on top.
+/// Hook: the global keyboard shortcuts: space, `.` and `,`, `>` and `<`, Home, the terminal, the
+/// dialogs, and Escape, which closes the topmost panel.
 #[hook]
 pub fn use_keys(model: &UseReducerHandle<Model>, asker: &Asker) {
     let is_still = model.motion == Motion::Still;
@@ -104,7 +105,7 @@ pub fn use_keys(model: &UseReducerHandle<Model>, asker: &Asker) {
     use_effect_with(deps, move |(is_still, is_presenting, shown, asker)| {
         let (is_still, is_presenting) = (*is_still, *is_presenting);
         let (shown, asker) = (shown.clone(), asker.clone());
-        // A space would scroll the page as well.
+        // The listener must be able to prevent the default, or space would also scroll.
         let active = EventListenerOptions::enable_prevent_default();
         let listener =
             EventListener::new_with_options(&document(), "keydown", active, move |event| {
@@ -153,7 +154,7 @@ fn move_of(event: &KeyboardEvent, is_still: bool) -> Option<Move> {
     }
 }
 
-/// What the forward key of a clicker does.
+/// Clicks the primary button; bound to a presentation clicker's forward key.
 fn press_primary() {
     let button = document().query_selector("button#primary").ok().flatten();
     if let Some(button) = button.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
@@ -186,16 +187,16 @@ fn is_for_text(event: &KeyboardEvent) -> bool {
         .is_some_and(|it| it.matches("input[type=text], textarea, select").unwrap_or(false))
 }
 
-/// Whether a space already means something where the focus is.
+/// Whether the focused element handles the space key itself.
 fn is_for_control(event: &KeyboardEvent) -> bool {
     let controls = "button, a, input, summary, [role=button]";
     target(event).is_some_and(|it| it.matches(controls).unwrap_or(false))
 }
 
-/// The screens on which lesson and stage stand one below the other; the style sheet has the same.
+/// The media query for screens on which lesson and stage are stacked. Must match the style sheet.
 const NARROW: &str = "(max-width: 760px)";
 
-/// Whether the screen is narrow, also when it is turned.
+/// Hook: whether the screen is narrow; updated on resize and rotation.
 #[hook]
 pub fn use_is_narrow() -> bool {
     let query = use_memo((), |()| window().match_media(NARROW).ok().flatten());
@@ -214,7 +215,7 @@ pub fn use_is_narrow() -> bool {
     *state
 }
 
-/// Whether the page is being printed: then the whole lesson is there, however far it was played.
+/// Hook: whether the page is being printed, in which case the whole lesson is rendered.
 #[hook]
 pub fn use_is_printing() -> bool {
     let state = use_state_eq(|| false);

@@ -1,7 +1,7 @@
-//! The laboratory of the core, by the names that the page uses for its questions and answers.
+//! Re-exports of the lab protocol: the request, response and view types that the web app uses.
 //!
-//! The lab lives in the worker and owns everything that is simulated; the page only ever holds the
-//! plain data that came back.
+//! The lab runs in the worker and owns all simulation state; the UI only holds the plain data of
+//! its responses.
 
 pub use hashslot_core::lab::{
     Answer, Arrow, Ask, Clock, Exchanged, LINK_LEAD, Lab, Lane, LessonState, Live, Mark, Pause,

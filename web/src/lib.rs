@@ -1,10 +1,10 @@
 //! The browser lab.
 //!
-//! One wasm module runs in three places: on the page (`start_page`), in the Web Worker that
-//! simulates (`start_worker`), and in the workers of a study (`study::run_job`). The page compiles
-//! it once and posts it to the workers. They share no memory: they exchange numbered requests and
-//! responses as bytes, so a long simulation never blocks a click, and the same page can watch a
-//! cluster that a server runs for real clients.
+//! One wasm module runs in three places: on the main thread (`start_page`), in the Web Worker that
+//! simulates (`start_worker`), and in the workers of a study (`study::run_job`). The main thread
+//! compiles it once and posts it to the workers. They share no memory: they exchange numbered
+//! requests and responses as bytes, so a long simulation never blocks the UI, and the same UI can
+//! show a cluster that a server runs for real clients.
 //!
 //! ```text
 //! page: components -> app -> carrier  ==requests==>  worker -> lab: worker
@@ -12,8 +12,8 @@
 //!                                     <=WebSocket=>  lab: server
 //! ```
 //!
-//! The page holds no rule of Redis: it sends what a person asked for, and draws what came back.
-//! The Content-Security-Policy forbids inline styles, so components use classes and SVG attributes.
+//! The UI contains no Redis logic: it sends the user's requests and renders the responses. The
+//! Content-Security-Policy forbids inline styles, so components use classes and SVG attributes.
 
 mod app;
 mod asker;
@@ -40,9 +40,9 @@ mod written;
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// Draws the page into `#app` and starts its worker. Called once, by `page.js`, with what the
-/// server has to offer: `cluster`, `lesson` (one that is being written), or nothing else than the
-/// `page`; `kept` is a page without a server.
+/// Renders the app into `#app` and starts its worker. Called once, by `page.js`. `offered` is the
+/// server's mode: `cluster` (it runs a cluster), `lesson` (it serves a lesson being edited), `page`
+/// (static files only), or `kept` (unreachable; the app came from the cache).
 #[wasm_bindgen]
 pub fn start_page(offered: &str) {
     crash::install_panic_hook();
@@ -60,7 +60,7 @@ pub fn start_page(offered: &str) {
     yew::Renderer::<app::App>::with_root_and_props(root, props).render();
 }
 
-/// Makes this worker the one that simulates. Called once, by `worker.js`.
+/// Starts the lab in this web worker. Called once, by `worker.js`.
 #[wasm_bindgen]
 pub fn start_worker() {
     worker::start();

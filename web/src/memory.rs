@@ -1,9 +1,9 @@
-//! What the browser remembers: how far each lesson was played, and which was open last.
+//! Browser storage: the progress of each lesson, the lesson opened last, and the theme.
 //!
-//! Progress is the text of the lab itself, as in a shared link, so that taking a lesson up again is
-//! opening a link. Lessons that come with the program are kept by their ids; those of one's own by
-//! what is in them, the last few of them. A browser that keeps nothing (a private window, a frame
-//! without storage) just begins anew each time.
+//! Progress is the serialized lab, as in a shared link, so resuming a lesson is opening a link.
+//! Built-in lessons are keyed by ID; the user's own lessons are keyed by content, and only the most
+//! recent are kept. Without storage (a private window, a sandboxed frame), every visit starts from
+//! the beginning.
 //!
 //! Every key has the prefix of this site and student, which `web/static/storage.js` defines.
 
@@ -16,16 +16,18 @@ use crate::model::Arrival;
 const LAST: &str = "last";
 const THEME: &str = "theme";
 const LESSON: &str = "lesson ";
-/// The keys of the lessons that a learning platform knows as finished, separated by spaces.
+/// The storage key for the space-separated list of lessons that a learning platform reports as
+/// finished.
 const FINISHED: &str = "finished";
-/// The lessons of one's own: a line with key and title for each, the newest first.
+/// The storage key for the user's own lessons: one line with key and title for each, newest first.
 const OWN: &str = "own";
 const OWN_MAX: usize = 40;
-/// How the key of a lesson begins that does not come with the program.
+/// The key prefix of lessons that are not built in.
 pub const OWN_LEAD: &str = "own-";
-/// Longer than any lesson becomes; browsers keep some millions of letters in all.
+/// The maximum length of stored progress: more than any lesson needs, and well below the browser's
+/// quota of a few million characters.
 const LINK_MAX: usize = 256 << 10;
-/// What stands before the place of who looks at what somebody else shared.
+/// The prefix of a history state that comes from another user's shared link.
 const VISIT: &str = "visit ";
 
 fn storage() -> Option<Storage> {
@@ -36,7 +38,8 @@ fn prefixed(key: &str) -> String {
     document_element().get_attribute("data-storage").unwrap_or_default() + key
 }
 
-/// Marks a history entry as one student's: the next student in the tab can go back to it.
+/// The prefix that ties a history entry to the current student, since the next student in the tab
+/// can navigate back to it.
 fn owner() -> String {
     if document_element().has_attribute("data-student") { prefixed("") } else { String::new() }
 }
@@ -45,13 +48,13 @@ fn get(key: &str) -> Option<String> {
     storage()?.get_item(&prefixed(key)).ok().flatten()
 }
 
-/// Whether it is kept: a storage that is full or forbidden keeps nothing.
+/// Stores a value. Returns `false` if the storage is full or unavailable.
 fn set(key: &str, value: &str) -> bool {
     storage().is_some_and(|storage| storage.set_item(&prefixed(key), value).is_ok())
 }
 
 fn remove(key: &str) {
-    // What cannot be removed was never there.
+    // If the storage is unavailable, there is nothing to remove.
     storage().and_then(|storage| storage.remove_item(&prefixed(key)).ok());
 }
 
@@ -59,16 +62,16 @@ fn key_of(lesson: &str) -> String {
     format!("{LESSON}{lesson}")
 }
 
-/// How far a lesson is played.
+/// The stored progress of a lesson.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Progress {
     pub is_done: bool,
-    /// The lab as a text.
+    /// The lab, serialized as a link.
     pub link: String,
 }
 
 impl Progress {
-    /// What is remembered of a lesson.
+    /// Loads the progress of a lesson; `None` if none is stored.
     pub fn of(lesson: &str) -> Option<Progress> {
         Progress::read(&get(&key_of(lesson))?)
     }
@@ -78,7 +81,8 @@ impl Progress {
         Some(Progress { is_done: is_done == "done", link: link.to_owned() })
     }
 
-    /// Remembers it, and whether that worked; a lesson that was once played to its end stays done.
+    /// Stores the progress and returns whether that succeeded. A lesson that was once finished
+    /// stays done.
     pub fn keep(mut self, lesson: &str, title: &str) -> bool {
         self.is_done |= Progress::of(lesson).is_some_and(|before| before.is_done);
         let is_kept = self.link.len() <= LINK_MAX && set(&key_of(lesson), &self.write());
@@ -96,7 +100,7 @@ impl Progress {
     }
 }
 
-/// Puts a lesson first among those of one's own, and forgets the oldest of too many.
+/// Moves a lesson to the front of the user's own lessons, and evicts the oldest beyond `OWN_MAX`.
 fn name_own(lesson: &str, title: &str) {
     let mut all = own_lessons();
     all.retain(|(key, _)| key != lesson);
@@ -106,24 +110,24 @@ fn name_own(lesson: &str, title: &str) {
     set(OWN, &lines.join("\n"));
 }
 
-/// The keys and titles of the lessons of one's own, the newest first.
+/// The keys and titles of the user's own lessons, newest first.
 pub fn own_lessons() -> Vec<(String, String)> {
     let text = get(OWN).unwrap_or_default();
     let lines = text.lines().filter_map(|line| line.split_once(' '));
     lines.map(|(key, title)| (key.to_owned(), title.to_owned())).collect()
 }
 
-/// Whether a learning platform knows the lesson as finished, perhaps from another computer.
+/// Whether a learning platform reports the lesson as finished, possibly on another computer.
 pub fn is_finished_on_platform(lesson: &str) -> bool {
     get(FINISHED).is_some_and(|keys| keys.split(' ').any(|key| key == lesson))
 }
 
-/// The lesson that was open last.
+/// The key of the lesson whose progress was stored last.
 pub fn last_lesson() -> Option<String> {
     get(LAST)
 }
 
-/// Forgets how far these lessons are; gives what it forgot to [`remember`].
+/// Deletes the progress of these lessons, and returns the deleted entries for [`remember`].
 pub fn forget<'a>(lessons: impl Iterator<Item = &'a str>) -> Vec<(String, String)> {
     let keys = lessons.map(key_of).chain([LAST.to_owned()]);
     let known: Vec<_> = keys.filter_map(|key| get(&key).map(|value| (key, value))).collect();
@@ -131,22 +135,22 @@ pub fn forget<'a>(lessons: impl Iterator<Item = &'a str>) -> Vec<(String, String
     known
 }
 
-/// Takes back that something was forgotten.
+/// Restores entries that [`forget`] deleted.
 pub fn remember<'a>(known: impl Iterator<Item = &'a (String, String)>) {
     known.for_each(|(key, value)| {
         set(key, value);
     });
 }
 
-/// Keeps the place with this entry of the browser's history: for a reload, also without storage.
+/// Stores the lab in the current history entry, so that it survives a reload even without storage.
 pub fn keep_here(link: &str, arrival: &Arrival) {
     let lead = if *arrival == Arrival::Visit { VISIT } else { "" };
     let place = format!("{}{lead}{link}", owner());
-    // Some browsers allow this a hundred times in half a minute; the next time will do.
+    // Some browsers allow only 100 calls in 30 seconds; a later call will catch up.
     history().replace_state(&JsValue::from_str(&place), "").ok();
 }
 
-/// The place that was kept with this entry of the browser's history.
+/// The lab stored in the current history entry, and how it was opened.
 pub fn place_here() -> Option<(String, Arrival)> {
     let place = history().state().ok()?.as_string()?.strip_prefix(&owner())?.to_owned();
     Some(match place.strip_prefix(VISIT) {
@@ -155,21 +159,21 @@ pub fn place_here() -> Option<(String, Arrival)> {
     })
 }
 
-/// The theme that was chosen: `light` or `dark`; nothing follows the system.
+/// The selected theme, `light` or `dark`; `None` follows the system.
 pub fn theme() -> Option<String> {
     get(THEME).filter(|theme| !theme.is_empty())
 }
 
-/// Chooses a theme, and shows it.
+/// Stores and applies a theme.
 pub fn set_theme(theme: &str) {
     set(THEME, theme);
     show_theme();
 }
 
-/// Shows the theme that was chosen.
+/// Applies the stored theme to the document.
 pub fn show_theme() {
     let Some(root) = gloo::utils::document().document_element() else { return };
-    // The element exists, and the attribute is a plain name.
+    // Fails only for an invalid attribute name.
     let _ = match theme() {
         Some(theme) => root.set_attribute("data-theme", &theme),
         None => root.remove_attribute("data-theme"),

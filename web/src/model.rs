@@ -1,7 +1,7 @@
-//! What the page knows, and how an answer of the lab changes it.
+//! The UI state, and the reducer that applies actions and lab responses to it.
 //!
-//! The lab remembers where it stands; the page remembers what it was told last, whether it plays,
-//! and which of its drawers are open.
+//! The lab owns the simulation state. The model holds the latest response, the playback state, and
+//! which panels are open.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -15,21 +15,21 @@ use crate::lab::{Answer, Lesson, Pause, Reason, Redirected, RunnerAsk, Shelved, 
 use crate::reveal::{Hold, Revealed, hide_setup};
 use crate::watching::present;
 
-/// Everything that the page draws from.
+/// The UI state of one world.
 #[derive(Clone, Default, PartialEq)]
 pub struct Model {
     pub engine: Option<AttrValue>,
     pub lessons: Rc<Vec<Shelved>>,
     pub lesson: Option<Arc<Lesson>>,
-    /// What the progress of the lesson that is open is kept under.
+    /// The storage key of the open lesson's progress.
     pub key: Option<AttrValue>,
     pub shown: Option<Rc<Shown>>,
     pub why: Option<Rc<Vec<Reason>>>,
-    /// Where real clients were sent last, oldest first.
+    /// The latest redirects of real clients, oldest first.
     pub redirects: Rc<Vec<Redirected>>,
     pub motion: Motion,
-    /// Whether the playback follows something that the learner has just done. It then makes no
-    /// stops.
+    /// Whether playback is showing the result of the learner's last action. It then does not stop
+    /// at decisions.
     pub is_following: bool,
     pub hold: Option<Hold>,
     /// The layers that the learner chose for this lesson.
@@ -38,40 +38,40 @@ pub struct Model {
     pub picked: Option<usize>,
     pub pace: Pace,
     pub trouble: Option<Trouble>,
-    /// What is to be said once, such as how a link differs from what was shared.
+    /// A one-off status message, such as how an opened link differs from what was shared.
     pub note: Option<AttrValue>,
-    /// Whether the simulation has been busy with one thing for a while.
+    /// Whether a request has been pending for a noticeable time.
     pub is_busy: bool,
     pub arrival: Arrival,
-    /// What must not be missed, until the person has closed it.
+    /// An important notice, shown until the user closes it.
     pub notice: Option<AttrValue>,
-    /// How far a cluster is that forms, while the page waits for it.
+    /// The progress message while a cluster is forming.
     pub forming: Option<AttrValue>,
     pub far_end: FarEnd,
     pub desk: Desk,
 }
 
-/// How the person came to where the lesson stands.
+/// How the open lesson was entered.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub enum Arrival {
     #[default]
     Anew,
-    /// They go on where they left it at another time.
+    /// Resumed from stored progress.
     Resumed,
-    /// Somebody shared it, while they have a place of their own in the lesson.
+    /// Opened from a shared link, while the user has stored progress of their own in this lesson.
     Visit,
-    /// They began again; this is the lab that they left for it.
+    /// Restarted. Holds the previous lab as a link, so that the restart can be undone.
     Again(AttrValue),
 }
 
-/// What the page knows of whoever simulates.
+/// The state of the connection to the worker or server.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum FarEnd {
-    /// It has not been heard of yet.
+    /// Not connected yet.
     #[default]
     Coming,
     Here,
-    /// It went away; the page tries again so many seconds later.
+    /// Disconnected; the next attempt is in `retry_s` seconds.
     Away {
         retry_s: u32,
     },
@@ -83,15 +83,15 @@ impl FarEnd {
     }
 }
 
-/// How the page is arranged: which drawers are open, and what is pointed at.
+/// The open panels and the highlighted targets.
 #[derive(Clone, Default, PartialEq)]
 pub struct Desk {
     pub tab: Option<Tab>,
     pub is_terminal_open: bool,
     pub is_presenting: bool,
-    /// Which panel lies over the page.
+    /// The open modal dialog.
     pub sheet: Option<Sheet>,
-    /// What the stage rings: where a lesson, or a reason, points.
+    /// The targets highlighted on the stage, by a `look` block or the Why tab.
     pub ringed: Rc<Vec<Sight>>,
 }
 
@@ -106,88 +106,87 @@ pub enum Tab {
     Writes,
 }
 
-/// The panels that lie over the page, one at a time.
+/// The modal dialogs; at most one is open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sheet {
     Share,
-    /// Whether to begin the whole course again.
+    /// The confirmation for restarting the whole course.
     Course,
     Keys,
 }
 
-/// Whether time moves by itself.
+/// The playback state.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub enum Motion {
     #[default]
     Still,
-    /// It has just been set going: what comes next is shown at once.
+    /// Playback has just started: the next state is shown without delay.
     Starting,
     Playing,
 }
 
-/// How fast the page plays what has happened. The simulation knows nothing of it.
+/// The playback speed. It does not affect the simulation.
 #[derive(Clone, Copy, Default, PartialEq, Debug)]
 pub enum Pace {
-    /// Event by event, each long enough to be read; the silence between them takes no time. Stops
-    /// at decisions.
+    /// Event by event, each shown long enough to be read, skipping idle time. Stops at decisions.
     #[default]
     Story,
-    /// The same without the stops.
+    /// Event by event, without stopping at decisions.
     Film,
-    /// So many virtual seconds a second. Stops at decisions.
+    /// A constant rate, in simulated seconds per real second. Stops at decisions.
     Steady(f64),
 }
 
-/// Said after a minute in which only heartbeats went.
+/// The status message after a minute with only heartbeats.
 const NOTHING_HAPPENS: &str = "Nothing will happen by itself. Stop a node?";
 
-/// So many redirects are remembered.
+/// The maximum number of redirects kept.
 const REDIRECTS_MAX: usize = 8;
 
-/// What went wrong, in words for the person.
+/// An error to show to the user.
 #[derive(Clone, PartialEq)]
 pub enum Trouble {
-    /// The worker is gone; nothing can be asked any more.
+    /// The worker crashed; no further requests are possible.
     Lost,
-    /// Something could not be done; all else goes on.
+    /// A request was rejected; the lab is still usable.
     Refused(AttrValue),
-    /// The lesson has mistakes, each as it is printed.
+    /// The lesson has errors; holds the formatted diagnostics.
     Broken(Vec<AttrValue>),
 }
 
-/// What can happen to the page.
+/// An action of the model's reducer.
 #[derive(Clone)]
 pub enum Action {
-    /// Whoever simulates came or went.
+    /// The state of the connection changed.
     Met(Fate),
-    /// Another lesson was asked for.
+    /// Closes the current lesson, because another one is being opened.
     Leave,
     Answered(Answer),
-    /// An answer to something that the learner did: the stage follows by itself.
+    /// The response to an action of the learner; the stage plays its outcome automatically.
     Moved(Answer),
-    /// Another look at a present that goes on by itself: nothing was done.
+    /// The response to a periodic poll of a served cluster.
     Watched(Answer),
     Play,
     Pause,
-    /// Something else is to be shown; time stands still meanwhile, and at what comes.
+    /// Pauses playback before a seek, so that it stays at the state that is returned.
     Look,
     SetPace(Pace),
-    /// Something is to be said that is no event.
+    /// Shows a one-off status message.
     Say(AttrValue),
     OpenTab(Option<Tab>),
     OpenSheet(Option<Sheet>),
     ToggleTerminal,
     TogglePresent,
     Busy(bool),
-    /// A lesson was opened, and how the person came to it.
+    /// A lesson was opened: how it was entered, and the lab's response.
     Arrived(Arrival, Answer),
-    /// Something must not be missed; nothing when it was read.
+    /// Shows an important notice; `None` dismisses it.
     Notice(Option<AttrValue>),
     Ring(Vec<Sight>),
     ShowLayers(Layers),
-    /// A node was clicked that this option of the open prediction names.
+    /// A click on a node chose this option of the open prediction.
     Pick(usize),
-    /// Closes what lies on top.
+    /// Closes the topmost panel.
     Escape,
 }
 
@@ -267,12 +266,12 @@ impl Model {
         }
     }
 
-    /// Takes what is seen of a present that goes on; what is said stays, and so do the reasons.
+    /// Applies a poll response, keeping the current error and status message.
     fn see(&mut self, answer: Answer) {
         let said = (self.trouble.clone(), self.note.clone());
         match answer {
             Answer::Shown(shown) => self.show(*shown),
-            // It comes from nobody's doing, and will be asked again.
+            // Ignore a failed poll: the user did not cause it, and it will be repeated.
             _ => return,
         }
         (self.trouble, self.note) = said;
@@ -280,7 +279,7 @@ impl Model {
 
     fn hear(&mut self, answer: Answer) {
         self.forming = None;
-        // The mistakes of a file stay until a version of it opens.
+        // A file's diagnostics stay until a version of it opens.
         let stays =
             matches!(self.trouble, Some(Trouble::Broken(_))) && matches!(answer, Answer::Shown(_));
         if !stays && !matches!(self.trouble, Some(Trouble::Lost)) {
@@ -300,7 +299,7 @@ impl Model {
                 self.show(*shown);
                 self.note = note.map(AttrValue::from);
             }
-            // Of a lab whose lesson is not on the page any more, nothing is shown.
+            // Ignore late responses for a lesson that has been closed.
             Answer::Shown(_) | Answer::Did { .. } if self.lesson.is_none() => {}
             Answer::Shown(shown) | Answer::Did { shown, .. } => self.show(*shown),
             Answer::Why(reasons) => {
@@ -312,7 +311,7 @@ impl Model {
                 let texts = diagnostics.into_iter().map(AttrValue::from);
                 self.trouble = Some(Trouble::Broken(texts.collect()));
             }
-            // Whoever asked for these gets them alone.
+            // These responses go only to the component that requested them.
             Answer::Beliefs(_)
             | Answer::Events(_)
             | Answer::Slots(_)
@@ -323,7 +322,8 @@ impl Model {
     }
 
     fn show(&mut self, mut shown: Shown) {
-        // The lesson's column is long, and is drawn again only if it is another.
+        // Reuse the `Arc` of an unchanged lesson state, so that the long lesson column is not
+        // rendered again.
         let before = self.shown.as_ref().map(|before| &before.lesson);
         if let Some(same) = before.filter(|before| **before == shown.lesson) {
             shown.lesson = same.clone();
@@ -349,7 +349,7 @@ impl Model {
         self.shown = Some(Rc::new(shown));
     }
 
-    /// Adds redirects that are new.
+    /// Appends the new redirects, keeping the latest `REDIRECTS_MAX`.
     fn remember(&mut self, redirects: Vec<Redirected>) {
         let last = self.redirects.last().map(|redirect| redirect.position);
         let is_new = |it: &Redirected| last.is_none_or(|last| it.position > last);
@@ -361,7 +361,8 @@ impl Model {
         }
     }
 
-    /// Whether what is newly shown is a decision, at which the play stops: once per kind per fault.
+    /// Whether the newly shown event is a decision, at which playback stops: once per kind per
+    /// fault.
     fn is_decision(&self, shown: &Shown) -> bool {
         let position = |shown: &Shown| shown.now.as_ref().map(|told| told.position);
         let here = position(shown);
@@ -375,7 +376,7 @@ impl Model {
         self.shown.as_ref().map(|shown| Revealed::of(&shown.lesson, self.hold))
     }
 
-    /// The block of the prediction that waits for an answer.
+    /// The block index of the unanswered prediction, if any.
     pub fn question(&self) -> Option<usize> {
         let state = &self.shown.as_ref().filter(|_| self.hold.is_none())?.lesson;
         match state.ask {
@@ -389,7 +390,7 @@ impl Model {
         Hold::begin(&self.shown.as_ref()?.lesson, &after.lesson)
     }
 
-    /// Plays what the learner has just caused.
+    /// Starts playing the outcome of the learner's last action.
     fn follow(&mut self) {
         if self.shown.as_ref().is_some_and(|shown| !shown.is_caught_up) {
             self.is_following = true;
@@ -452,7 +453,7 @@ mod tests {
             ));
             model = after(model, &mut lab, Ask::Advance);
         }
-        // Nothing, the command, its reply, and then the stage stops before the wait.
+        // First nothing, then the command, then its reply; the stage stops before the wait.
         assert_eq!(seen[..3], [(0, 0, 0), (0, 0, 1), (0, 1, 2)]);
         let shown = model.shown.clone().unwrap();
         assert!(

@@ -1,4 +1,4 @@
-//! What the controls of time do, whether they are buttons, keys or the bar.
+//! Playback commands, shared by the buttons, the keyboard and the seek bar.
 
 use hashslot_core::view::{Direction, Filter};
 use hashslot_core::words::Span;
@@ -8,24 +8,24 @@ use crate::lab::{Ask, Clock, Pause, RunnerAsk, Served, Shown};
 use crate::model::Action;
 use crate::watching::present;
 
-/// What one can ask of time.
+/// A playback command.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Move {
     Play,
     Pause,
     Step(Direction, Filter),
     Seek(Span),
-    /// To the end of what the lesson may show.
+    /// Seeks to the latest time that the lesson may show.
     CatchUp,
     ShowEvent(usize),
-    /// To the lesson, or to the present of a served cluster.
+    /// Returns to the lesson's branch, or to the live state of a served cluster.
     Back,
     Switch(usize),
     Drop(usize),
 }
 
 impl Move {
-    /// Does it, at what is shown.
+    /// Executes the command, given the shown state.
     pub fn make(self, asker: &Asker, shown: Option<&Shown>) {
         match self {
             Move::Play => play(asker, shown),
@@ -44,14 +44,14 @@ impl Move {
     }
 }
 
-/// At the present of a served cluster, lets its clock go on, or stops it, for all who use it.
+/// Pauses or resumes a served cluster's clock, for all its users.
 fn turn_clock(asker: &Asker, served: &Served) {
     let paused = Some(served.clock == Clock::Running);
     asker.play(Ask::Clock { speed_percent: None, paused });
 }
 
-/// Plays what has happened; at the present, what happens next: the lesson's next step, or, on the
-/// learner's own run or at a goal, whatever time brings.
+/// Plays the recorded events. Once caught up, runs the lesson's next block or, on the learner's own
+/// branch or at a goal, lets simulated time pass.
 fn play(asker: &Asker, shown: Option<&Shown>) {
     let Some(shown) = shown else { return };
     if let Some(served) = present(shown) {

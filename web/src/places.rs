@@ -1,10 +1,10 @@
-//! Where a person is: what the address asks for, and how far each lesson is.
+//! Navigation: opens the lesson or lab that the URL fragment names, and saves and resumes progress.
 //!
-//! A place is the text of the lab, as in a shared link, so that to come back is to open a link. The
-//! entry of the browser's history has the place of this page: that outlives a reload, also where
-//! the browser keeps nothing else. `memory` has one for each lesson: that outlives the window.
+//! Progress is the serialized lab, as in a shared link, so resuming is opening a link. It is stored
+//! in the current history entry, which survives a reload even without storage, and per lesson in
+//! local storage, which survives closing the window.
 //!
-//! A site may have lessons of its own beside the page, in `course/`: `#file=NAME` opens one.
+//! A site may serve its own lessons in `course/`; `#file=NAME` opens one.
 
 use gloo::events::EventListener;
 use gloo::utils::window;
@@ -30,8 +30,8 @@ const NOT_KEPT: &str = "Your browser cannot keep your place in this lesson: its 
                         switched off. Before you close this page, save a file: Share, Save as a \
                         file.";
 
-/// Opens what the address asks for: a lesson by its id, `#lesson=ID`, or a whole lab, `#lab=...`.
-/// While it asks for the other world, all that is open stays as it is.
+/// Hook: opens what the URL fragment names: a lesson (`#lesson=ID`) or a whole lab (`#lab=...`). A
+/// fragment for the served cluster leaves the open lesson unchanged.
 #[hook]
 pub fn use_address(asker: &Asker, offer: Offer) {
     let asker = asker.clone();
@@ -52,12 +52,12 @@ pub fn use_address(asker: &Asker, offer: Offer) {
     });
 }
 
-/// The lesson that lies beside the page, if the address asks for one.
+/// The lesson name in a `file=NAME` fragment; `None` for any other fragment.
 pub fn beside(asked: &str) -> Option<&str> {
     asked.strip_prefix("file=")
 }
 
-/// What an address asks for, whatever the browser has kept.
+/// The request that opens a fragment, ignoring stored progress.
 fn plain(asked: &str) -> Ask {
     if asked.starts_with(LINK_LEAD) {
         return Ask::OpenText { file: "link".to_owned(), source: asked.to_owned() };
@@ -68,14 +68,14 @@ fn plain(asked: &str) -> Ask {
 fn open_address(asker: &Asker, offer: Offer) {
     let Some(asked) = worlds::wish(offer) else { return };
     let is_written = offer == Offer::Lesson && (asked.is_empty() || beside(&asked).is_some());
-    // Whoever comes back from the other world finds what was open; the author's own lesson opens by
-    // itself.
+    // Returning from the served cluster keeps the open lesson. A lesson being edited is opened by
+    // its own hook.
     if asker.come_to(&asked) == Came::Anew && !is_written {
         open_place(&asked, asker);
     }
 }
 
-/// Goes to a place of the page's own world, as by a link.
+/// Navigates to a fragment of the in-browser world, as if a link were clicked.
 pub fn go(asked: &str, asker: &Asker) {
     worlds::rename(asked);
     asker.come_to(asked);
@@ -120,7 +120,7 @@ fn open_beside(file: String, asker: Asker) {
     });
 }
 
-/// Opens a lesson where it was left, or from its beginning.
+/// Opens a lesson at its stored progress, or from the beginning.
 fn open_lesson(key: &str, asker: &Asker) {
     let from_start = Ask::Open { lesson: key.to_owned() };
     match Progress::of(key) {
@@ -133,14 +133,14 @@ fn open_lesson(key: &str, asker: &Asker) {
     }
 }
 
-/// Says why nothing is open, after all that was asked before is answered.
+/// Closes the lesson and shows an error, after all earlier requests have been answered.
 pub fn refuse(hint: String, asker: &Asker) {
     asker.tell(Action::Leave);
     let again = asker.clone();
     asker.fetch(Ask::Version, move |_| again.tell(Action::Answered(Answer::Refused { hint })));
 }
 
-/// Opens a lab as it was left; if that is not possible any more, asks for something else.
+/// Restores a lab from a link; if that fails, sends `instead`.
 pub fn resume(link: String, arrival: Arrival, instead: Ask, asker: &Asker) {
     asker.tell(Action::Leave);
     let again = asker.clone();
@@ -155,7 +155,8 @@ pub fn resume(link: String, arrival: Arrival, instead: Ask, asker: &Asker) {
     });
 }
 
-/// Opens a file. From now on the address names it, so that every other address can be gone to.
+/// Opens a file and sets the URL fragment to its lesson, so that navigating to any other fragment
+/// counts as a change.
 pub fn open_file(file: String, source: String, asker: &Asker) {
     let namer = asker.clone();
     open_text(file, source, None, asker, move |own| {
@@ -165,10 +166,10 @@ pub fn open_file(file: String, source: String, asker: &Asker) {
     });
 }
 
-/// Opens a text: a lesson, a run, or a lab that somebody shared. If nothing was done in it yet, the
-/// person goes on where they left it; else they visit, and their own place stays as it is. The key
-/// of the lesson goes to `on_own`, or nothing if it is no place of their own. Progress under
-/// `former_key` counts if the lesson has none under its key.
+/// Opens a text: a lesson, a run, or a shared lab. If it holds no progress, the user's stored
+/// progress is resumed; if both have progress, it opens as a visit and the stored progress is kept.
+/// `on_own` gets the lesson's key, or `None` for a visit or a failure. Progress under `former_key`
+/// is used if there is none under the lesson's key.
 fn open_text(
     file: String,
     source: String,
@@ -195,7 +196,7 @@ fn open_text(
     });
 }
 
-/// Opens what is open from its beginning. Until something is done there, one can go back.
+/// Restarts the open lesson. This can be undone until the learner makes progress again.
 pub fn start_again(arrival: &Arrival, asker: &Asker) {
     let (asker, again) = (asker.clone(), asker.clone());
     let is_visit = *arrival == Arrival::Visit;
@@ -211,8 +212,8 @@ pub fn start_again(arrival: &Arrival, asker: &Asker) {
     });
 }
 
-/// Keeps how far the lesson is, after every deed; not over the person's own place in a lesson of
-/// which they look at somebody else's link.
+/// Hook: saves the lesson's progress after every action. A visit to a shared link does not
+/// overwrite the user's own progress.
 #[hook]
 pub fn use_progress(model: &UseReducerHandle<Model>, asker: &Asker) {
     let asker = asker.clone();
@@ -245,7 +246,8 @@ fn is_begun(lesson: Option<&Lesson>, shown: &Shown) -> bool {
     lesson.is_some_and(|lesson| has_progress(lesson, &shown.lesson)) || shown.lanes.len() > 1
 }
 
-/// Whether the learner has done something. Set-up runs by itself, and does not count.
+/// Whether the learner has done anything in the lesson. Setup blocks run automatically and do not
+/// count.
 pub fn has_progress(lesson: &Lesson, state: &LessonState) -> bool {
     let setup_steps =
         lesson.blocks.iter().take_while(|it| it.is_text() || is_setup(it)).map(|it| match it {

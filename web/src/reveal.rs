@@ -10,11 +10,11 @@ use hashslot_core::lesson::Block;
 use crate::lab::{Exchanged, Lesson, LessonState, Pause, Shown};
 use crate::places::has_progress;
 
-/// The lesson waits for the stage.
+/// Holds the lesson column at a block until playback has caught up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Hold {
     block: usize,
-    /// How many steps are revealed. Rewinding hides none of them again.
+    /// The number of revealed steps. Rewinding does not hide them again.
     steps: usize,
 }
 
@@ -22,13 +22,12 @@ pub struct Hold {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Revealed {
     pub state: Arc<LessonState>,
-    /// Whether the stage has still to show what the current block did.
+    /// Whether playback has yet to show the outcome of the current block.
     pub is_held: bool,
 }
 
 impl Hold {
-    /// The hold that a change from `before` to `after` needs: one if steps were run or a prediction
-    /// was answered.
+    /// Starts a hold if steps were run, or a prediction was answered, between `before` and `after`.
     pub fn begin(before: &LessonState, after: &LessonState) -> Option<Hold> {
         let is_ahead = after.done.len() > before.done.len();
         let steps = before.done.len() - hidden_steps(before);
@@ -47,7 +46,7 @@ impl Hold {
     }
 }
 
-/// How many of the last steps lie beyond the horizon of an open prediction.
+/// The number of trailing steps that lie beyond the horizon of an open prediction.
 fn hidden_steps(state: &LessonState) -> usize {
     let is_hidden = |it: &&Exchanged| state.horizon.is_some_and(|horizon| it.position >= horizon);
     state.done.iter().rev().take_while(is_hidden).count()
@@ -69,7 +68,8 @@ impl Revealed {
     }
 }
 
-/// Removes the traces of a set-up that has just run: they are not part of the story.
+/// Hides the messages and marks of a setup block that has just run, since they are not part of the
+/// lesson's narrative.
 pub fn hide_setup(lesson: &Lesson, shown: &mut Shown) {
     if !is_after_setup(lesson, shown) {
         return;

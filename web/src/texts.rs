@@ -1,12 +1,12 @@
-//! The texts of the lessons, which lie beside the page.
+//! Fetches text files, such as lessons, that are served next to the web app.
 
 use gloo::utils::window;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Response, XmlHttpRequest};
 
-/// Brings a text for the page, which goes on meanwhile. The error is what the server says instead,
-/// or nothing if it says nothing.
+/// Fetches a text asynchronously. The error is the body of an error response, or empty if the
+/// request failed.
 pub async fn load(path: &str) -> Result<String, String> {
     let answer = async {
         let answer = JsFuture::from(window().fetch_with_str(path)).await?;
@@ -21,8 +21,8 @@ pub async fn load(path: &str) -> Result<String, String> {
     }
 }
 
-/// Brings a text, and waits for it. Only the simulation waits: it has nothing else to do before it
-/// knows the lesson.
+/// Fetches a text with a blocking request. Only the lab uses it, since it cannot proceed without
+/// the lesson.
 pub fn fetch(path: &str) -> Option<String> {
     let request = XmlHttpRequest::new().ok()?;
     request.open_with_async("GET", path, false).ok()?;

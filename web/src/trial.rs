@@ -8,7 +8,8 @@ use hashslot_core::world::setup::Setup;
 use hashslot_core::world::step::{Line, Step};
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// Three masters with a replica each, node-timeout 2 s, the trace on.
+/// A session for benchmarks and tests. By default: three masters with one replica each, a node
+/// timeout of 2 s, and tracing on.
 #[wasm_bindgen]
 pub struct Trial {
     session: Session,
@@ -23,7 +24,8 @@ impl Trial {
         Trial { session: Session::new(setup) }
     }
 
-    /// Half as many masters as nodes, the usual node timeout, and a trace without the messages.
+    /// Creates a cluster of `nodes` nodes, half of them masters, with the default node timeout and
+    /// a trace without messages.
     pub fn large(nodes: u16) -> Trial {
         let setup = Setup { masters: nodes / 2, ..Setup::default() };
         Trial { session: Session::with(setup, Level::Facts, Budget::default()) }
@@ -34,7 +36,7 @@ impl Trial {
         Session::load(saved).map(|session| Trial { session }).map_err(|error| error.to_string())
     }
 
-    /// Does a line as a lesson writes it, such as `$ workload 50/s`.
+    /// Runs a script line, such as `$ workload 50/s`.
     pub fn run_line(&mut self, line: &str) {
         if let Line::Step(step) =
             Line::parse(line).expect("the bench writes lines that can be read")
@@ -43,19 +45,19 @@ impl Trial {
         }
     }
 
-    /// Lets so many milliseconds pass.
+    /// Advances simulated time by `millis` milliseconds.
     pub fn run(&mut self, millis: u32) {
         self.session.apply(&Step::Run(Span::from_millis(u64::from(millis))));
     }
 
-    /// Goes to so many milliseconds after the beginning.
+    /// Seeks to `millis` milliseconds after the start.
     pub fn seek(&mut self, millis: u32) {
         let origin = self.session.world().origin();
         let at: Time = origin + Span::from_millis(u64::from(millis));
         self.session.seek(at);
     }
 
-    /// The events of the trace.
+    /// The number of events in the trace.
     pub fn event_count(&self) -> usize {
         self.session.trace().len()
     }

@@ -1,8 +1,7 @@
-//! Watching a served cluster: it goes on by itself, so the page looks at it again and again.
+//! Polls a served cluster, which advances on its own.
 //!
-//! A look is asked for only when the last one was answered, and only while somebody can see the
-//! page; so a slow server or a hidden tab costs no more than it must. In the past nothing goes on,
-//! and nothing is asked.
+//! A poll is sent only when no request is pending and the tab is visible, so a slow server or a
+//! hidden tab causes no needless load. Nothing is polled while a past state is shown.
 
 use gloo::timers::callback::Interval;
 use gloo::utils::document;
@@ -15,21 +14,21 @@ use crate::lab::{Ask, Served, Shown, Watched};
 use crate::model::{FarEnd, Model};
 use crate::worlds::{World, Worlds};
 
-/// How often the page looks.
+/// The polling interval, in ms.
 const LOOK_EVERY_MS: u32 = 100;
 
-/// How the served cluster goes on, if its present is what is shown.
+/// The status of the served cluster if its live state is shown; otherwise `None`.
 pub fn present(shown: &Shown) -> Option<&Served> {
     let live = shown.live.as_ref().filter(|live| live.view == Watched::Live);
     live.map(|live| &live.served)
 }
 
-/// Where a person was when the connection was lost.
+/// The view settings to restore after a reconnection.
 #[derive(Clone, Debug, Default, PartialEq)]
 struct Post {
     seen_by: Option<u16>,
     traffic: Traffic,
-    /// The moment of the past that was shown.
+    /// The past time that was shown; `None` if the view was live.
     past: Option<Span>,
 }
 
@@ -42,7 +41,7 @@ impl Post {
         }
     }
 
-    /// What leads there from the present.
+    /// The requests that restore this view, starting from the live state.
     fn asks(&self) -> Vec<Ask> {
         let see = self.seen_by.map(|by| Ask::See { by: Some(by) });
         let traffic = (self.traffic != Traffic::default())
@@ -52,8 +51,7 @@ impl Post {
     }
 }
 
-/// Opens the served cluster as soon as the server listens, again after each time that it was away,
-/// and then looks at it.
+/// Hook: attaches to the served cluster on every (re)connection, and then polls it.
 #[hook]
 pub fn use_watching(model: &UseReducerHandle<Model>, asker: &Asker, worlds: &Worlds) {
     let is_shown = worlds.shown == World::Served;

@@ -1,9 +1,8 @@
-//! What crosses between the page and a lab, and how it is written.
+//! The messages between the UI and a lab, and their encoding.
 //!
-//! Towards the worker goes one `Request` a message. Back comes a `FromWorker`: that it is ready,
-//! how far a cluster is that forms, answers, or, if it broke, why. Over a socket each answer is a
-//! message of its own. All of it is written without names (`postcard`), for both ends are of one
-//! build, and the code that reads names is a tenth of the page.
+//! Each message to the worker is one `Request`; each message back is a `FromWorker`. Over a
+//! WebSocket, each response is its own frame. The encoding is `postcard`, without field names: both
+//! ends come from the same build, and the code to decode names would be a tenth of the wasm module.
 
 use js_sys::Uint8Array;
 use serde::de::DeserializeOwned;
@@ -12,33 +11,33 @@ use wasm_bindgen::JsValue;
 
 use crate::lab::Response;
 
-/// A message of the worker.
+/// A message from the worker to the UI.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum FromWorker {
-    /// It listens; requests sent earlier would have been lost.
+    /// The worker accepts requests; any sent earlier would have been lost.
     Ready,
-    /// Answers, in the order in which they were given.
+    /// Responses, in the order in which the lab produced them.
     Answers(Vec<Response>),
-    /// How far a cluster is that has to form before it can answer, in a sentence.
+    /// A progress message while a cluster is forming.
     Forming(String),
-    /// It met a bug of ours and is gone; the sentence says which.
+    /// The worker panicked; holds the panic message.
     Crashed(String),
 }
 
-/// A value as the bytes that are sent.
+/// Encodes a value as a `Uint8Array`.
 pub fn encode<T: Serialize>(value: &T) -> JsValue {
     let bytes = postcard::to_allocvec(value).expect("what we send is plain data");
     Uint8Array::from(&bytes[..]).into()
 }
 
-/// The value that a message carries. Both ends are the same wasm file, so bytes that cannot be read
-/// are a bug.
+/// Decodes a message from a worker or to one. Both ends run the same wasm file, so a decoding error
+/// is a bug and panics.
 pub fn decode<T: DeserializeOwned>(data: &JsValue) -> T {
     read(data).expect("both ends speak the same version")
 }
 
-/// The value that a message of somebody else's carries, or why it cannot be read.
+/// Decodes a message from another program, such as the server, returning any decoding error.
 pub fn read<T: DeserializeOwned>(data: &JsValue) -> postcard::Result<T> {
     postcard::from_bytes(&Uint8Array::new(data).to_vec())
 }

@@ -1,10 +1,10 @@
-//! The worker's end: requests in, answers out, and the last words when something breaks.
+//! The lab's web worker: handles requests, posts responses, and reports panics.
 //!
-//! It owns the `Lab`. A request is handled to its end before the next is read, so the lab needs
-//! no lock. A panic here is a bug of ours; without a word the page would wait for ever, so the
-//! panic hook tells it why before the module stops.
+//! It owns the `Lab`. Each request is handled to completion before the next is read, so the lab
+//! needs no lock. The panic hook reports a panic to the UI before the module stops; otherwise the
+//! UI would wait forever.
 //!
-//! While a cluster forms, which may take seconds, the page is told how far it is.
+//! Forming a cluster may take seconds, so the worker posts progress messages meanwhile.
 
 use std::cell::{Cell, RefCell};
 use std::panic::PanicHookInfo;
@@ -20,15 +20,15 @@ use crate::lab::Lab;
 use crate::texts;
 use crate::wire::{self, FromWorker};
 
-/// The page is told of a cluster that forms after so many ms, and again after as many.
+/// The delay before the first progress message, and the interval between them, in ms.
 const TELL_AFTER_MS: f64 = 250.0;
 
 thread_local! {
-    /// When the page was last told anything, or has asked, in ms.
+    /// The time of the last request or progress message, in ms.
     static HEARD_AT: Cell<f64> = const { Cell::new(0.0) };
 }
 
-/// Listens to the page until the page goes away.
+/// Installs the panic hook and the message handler, then reports that the worker is ready.
 pub fn start() {
     std::panic::set_hook(Box::new(report_crash));
     forming::listen(tell_how_far);

@@ -1,9 +1,9 @@
-//! The two worlds of the page: a cluster that is simulated in the page itself, and the one that the
-//! server runs for real clients, if it does.
+//! The app's two worlds: the cluster simulated in the browser, and the cluster that the server runs
+//! for real clients, if any.
 //!
-//! The address says which is shown: `#served`, or what the page's own lab has open. A server that
-//! runs a cluster says so in `worlds.json`, beside the page; whoever comes without a wish sees it
-//! first. Each world keeps its state while the other one is shown.
+//! The URL fragment selects the world: `#served`, or the lesson or lab that is open in the browser.
+//! A server announces its cluster in `worlds.json`; it is then the default for an empty fragment.
+//! Each world keeps its state while the other is shown.
 
 use gloo::events::EventListener;
 use gloo::utils::{history, window};
@@ -13,31 +13,30 @@ use yew::prelude::*;
 use crate::asker::Asker;
 use crate::lab::mended_address;
 
-/// What stands behind the `#` for the served cluster, and for the page's own when nothing else is
-/// to be said of it.
+/// The URL fragments of the served cluster, and of the in-browser world when no lesson is named.
 const SERVED: &str = "served";
 const PAGE: &str = "page";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum World {
-    /// The lab in the page's worker.
+    /// The lab that runs in the browser's worker.
     Page,
     /// The cluster that the server runs.
     Served,
 }
 
-/// What the server that this page came from has to offer.
+/// What the server provides besides the web app.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Offer {
-    /// Only the page.
+    /// Static files only.
     PageOnly,
-    /// A cluster as well.
+    /// A served cluster.
     Cluster,
-    /// A lesson that its author is writing.
+    /// A lesson that is being edited, with live reload.
     Lesson,
 }
 
-/// Which world is shown, which there are, and the way into the page's own.
+/// The shown world, the server's mode, and the client of the in-browser lab.
 #[derive(Clone, PartialEq)]
 pub struct Worlds {
     pub shown: World,
@@ -46,7 +45,7 @@ pub struct Worlds {
 }
 
 impl World {
-    /// Which one an address asks for.
+    /// The world that a URL fragment selects.
     fn asked(hash: &str, offer: Offer) -> World {
         match (offer, hash) {
             (Offer::Cluster, "" | SERVED) => World::Served,
@@ -63,7 +62,7 @@ impl World {
 }
 
 impl Worlds {
-    /// Goes to a world; the page's own is found as it was left.
+    /// Switches to a world. The in-browser world returns to its last fragment.
     pub fn go(&self, world: World) {
         let left = self.page.address();
         show(match (world, left.as_str()) {
@@ -74,25 +73,25 @@ impl Worlds {
     }
 }
 
-/// What stands behind the `#`; of the page's own world, what its lab is to open.
+/// The current URL fragment, without the `#`.
 pub fn address() -> String {
     let hash = window().location().hash().unwrap_or_default();
     mended_address(hash.strip_prefix('#').unwrap_or_default())
 }
 
-/// Changes what stands behind the `#`, and opens nothing.
+/// Sets the URL fragment with `pushState`, without navigating.
 pub fn rename(asked: &str) {
     let hash = format!("#{}", if asked.is_empty() { PAGE } else { asked });
-    // An address that the browser refuses to take leaves all as it is.
+    // If the browser rejects the URL, nothing changes.
     history().push_state_with_url(&JsValue::NULL, "", Some(&hash)).ok();
 }
 
 fn show(hash: &str) {
-    // An address that the browser refuses to take leaves all as it is.
+    // If the browser rejects the URL, nothing changes.
     window().location().set_hash(hash).ok();
 }
 
-/// What the lab of the page has to open at this address: nothing if the other world is asked for.
+/// The fragment that the in-browser lab should open; `None` if the URL selects the served cluster.
 pub fn wish(offer: Offer) -> Option<String> {
     let hash = address();
     let is_of_page = World::asked(&hash, offer) == World::Page;
@@ -100,7 +99,7 @@ pub fn wish(offer: Offer) -> Option<String> {
     is_of_page.then(|| if says_nothing { String::new() } else { hash })
 }
 
-/// The world that the address asks for, now and whenever it changes.
+/// Hook: the world that the URL fragment selects, updated on `hashchange`.
 #[hook]
 pub fn use_world(offer: Offer) -> World {
     let world = use_state_eq(|| World::asked(&address(), offer));

@@ -1,6 +1,6 @@
-//! The lesson that its author is writing: `hashslot serve LESSON.md` hands it out beside the page,
-//! and the page opens it again whenever the file has changed, at the place where it was left. Of
-//! several lessons in a folder, the address names one: `#file=NAME`.
+//! Live reload for lesson authors. `hashslot serve LESSON.md` serves the file, and the app reopens
+//! it at the same position whenever it changes. If a folder is served, `#file=NAME` selects the
+//! lesson.
 
 use gloo::events::EventListener;
 use gloo::timers::callback::Interval;
@@ -18,7 +18,7 @@ use crate::worlds::{self, Offer};
 
 const LOOK_AGAIN_MS: u32 = 1_000;
 
-/// The file as it is now, or why there is none to be had.
+/// The server's response: the current file, or the reason why it is unavailable.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
 struct Written {
@@ -27,8 +27,8 @@ struct Written {
     problem: Option<String>,
 }
 
-/// Follows the author's file, if this server has one. An address that asks for another lesson gets
-/// that one, until the file changes.
+/// Hook: polls the lesson being edited, if the server has one. A URL that names another lesson is
+/// honoured until the file changes.
 #[hook]
 pub fn use_written_lesson(asker: &Asker, offer: Offer) {
     let asker = asker.clone();
@@ -45,7 +45,8 @@ pub fn use_written_lesson(asker: &Asker, offer: Offer) {
             }
             let path = format!("written.json?file={}", wanted.borrow());
             spawn_local(async move {
-                // A server that is gone, or busy, is asked again. Why it refuses is JSON, too.
+                // If the server is down or busy, the next poll retries. Error responses are JSON
+                // too.
                 let (Ok(text) | Err(text)) = texts::load(&path).await;
                 let Ok(now) = serde_json::from_str::<Written>(&text) else { return };
                 let before = last.replace(Some(now.clone()));
@@ -69,6 +70,6 @@ fn show(written: Written, asker: &Asker) {
     if let Some(problem) = problem {
         return refuse(problem, asker);
     }
-    // Mistakes are shown above the last version that could be read.
+    // Errors are shown above the last version that parsed.
     asker.play(Ask::OpenRewritten { file, source });
 }

@@ -1,4 +1,4 @@
-//! Renders the first paragraphs of a lesson, which the page shows while the wasm module loads.
+//! Renders the first paragraphs of a lesson, which the web app shows while the wasm module loads.
 
 use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd, html};
 
@@ -16,7 +16,7 @@ pub fn render(lesson: &str) -> String {
     rendered
 }
 
-/// The event as the page renders it; `None` ends the intro.
+/// Maps a Markdown event to the form that the web app renders; `None` ends the intro.
 fn intro_event(event: Event<'_>) -> Option<Event<'_>> {
     match event {
         Event::Start(Tag::Heading { level: HeadingLevel::H1, .. }) => {

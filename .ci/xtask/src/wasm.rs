@@ -69,7 +69,7 @@ pub fn build_with_wasm_pack() -> Result<Module> {
     Module::read(&out)
 }
 
-/// Sets the compiler flags of the page: no path of this machine in panic messages, and the section
+/// Sets the compiler flags for the wasm build: no local paths in panic messages, and the section
 /// that wasm-bindgen reads survives `strip`. Flags for the host do not apply to wasm.
 fn for_wasm(command: &mut Command) -> &mut Command {
     let cargo_home = env::var_os("CARGO_HOME").map(PathBuf::from);

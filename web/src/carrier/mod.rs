@@ -1,19 +1,17 @@
-//! The page's end of the line to a lab: requests go out with a number, answers come back to whoever
-//! asked.
+//! The transport to a lab: sends requests with an ID and routes each response to its callback.
 //!
-//! - `worker`: the far end is a worker of this page; `page`: it is the page itself, where there is
-//!   no worker; `socket`: it is a server that runs a cluster for real clients. All carry the very
-//!   same requests and answers.
+//! There are three endpoints, all with the same protocol: a web worker, the main thread (if no
+//! worker is available), and a WebSocket to a server that runs a cluster for real clients.
 //!
-//! A worker that has just been started does not hear what is posted while it starts, so requests
-//! wait until it says that it is ready. If it breaks, whoever started the carrier is told, and
-//! nothing is answered any more. A worker that computes for too long can be replaced by a new one,
-//! which knows nothing yet; what was asked of the old one is never answered.
+//! A starting worker misses the messages posted to it, so requests are queued until it reports that
+//! it is ready. If it crashes, the owner of the transport is notified and no further responses
+//! arrive. A worker that computes for too long can be replaced by a new one with an empty lab; the
+//! pending requests are dropped.
 //!
-//! A server may go away and come back. Meanwhile nothing waits, since nobody wants a node killed a
-//! minute after the click: what is asked is refused at once.
+//! A server may disconnect and come back. Requests made in between are rejected at once instead of
+//! being queued, so that a node is not killed a minute after the click.
 //!
-//! Callbacks run with no borrow held: they may send again.
+//! Callbacks run with no borrow held, so they may send further requests.
 
 mod page;
 mod socket;
@@ -32,23 +30,23 @@ use socket::SocketEnd;
 use worker::WorkerEnd;
 pub use worker::worker_of;
 
-/// Said to whoever asks a server that is not there.
+/// The error message for requests made while the server is unreachable.
 const AWAY: &str = "The server does not answer, so nothing was done. The page keeps trying.";
 
-/// The way to a lab; clones share it.
+/// A connection to a lab. Clones share it.
 #[derive(Clone)]
 pub struct Carrier(Rc<Line>);
 
-/// What becomes of the far end.
+/// The state of the connection, as reported to the owner of the transport.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Fate {
-    /// It listens.
+    /// The endpoint accepts requests.
     Up,
-    /// It cannot answer yet, since a cluster has to form first; the sentence says how far that is.
+    /// The endpoint is busy until a cluster has formed; the text describes the progress.
     Forming(String),
-    /// It does not, and is tried again after so many seconds.
+    /// The server is unreachable; the next attempt is in `retry_s` seconds.
     Away { retry_s: u32 },
-    /// It crashed.
+    /// The worker crashed, or a response could not be decoded.
     Broken,
 }
 
@@ -59,7 +57,7 @@ struct Line {
 }
 
 enum FarEnd {
-    /// There is none yet.
+    /// Not started or connected yet.
     None,
     Worker(WorkerEnd),
     Page(PageEnd),
@@ -73,10 +71,10 @@ struct State {
 }
 
 enum Readiness {
-    /// Requests wait until the far end is ready.
+    /// Requests are queued until the endpoint is ready.
     Starting(Vec<JsValue>),
     Ready,
-    /// Nobody is there.
+    /// Not connected; requests are rejected.
     Away,
 }
 
@@ -87,14 +85,14 @@ struct Awaited {
 }
 
 impl Carrier {
-    /// Starts a worker; `on_fate` is told what becomes of it.
+    /// Starts a worker. `on_fate` is called when the connection state changes.
     pub fn to_worker(on_fate: impl Fn(Fate) + 'static) -> Carrier {
         let carrier = Carrier::new(Readiness::Starting(Vec::new()), on_fate);
         carrier.restart();
         carrier
     }
 
-    /// A way to the server that this page came from; nothing is connected yet.
+    /// Creates a transport to the server that served the app, without connecting yet.
     pub fn to_server(on_fate: impl Fn(Fate) + 'static) -> Carrier {
         Carrier::new(Readiness::Away, on_fate)
     }
@@ -108,7 +106,7 @@ impl Carrier {
         }))
     }
 
-    /// Asks; the answer goes to `on_answer`.
+    /// Sends a request; the response goes to `on_answer`.
     pub fn send(&self, ask: Ask, on_answer: impl FnOnce(Answer) + 'static) {
         let mut state = self.0.state.borrow_mut();
         if matches!(state.readiness, Readiness::Away) {
@@ -126,19 +124,19 @@ impl Carrier {
         }
     }
 
-    /// Whether anything was asked that is not answered yet.
+    /// Whether any request is pending.
     pub fn is_waiting(&self) -> bool {
         !self.0.state.borrow().awaited.is_empty()
     }
 
-    /// For how many ms the far end has left a request without an answer.
+    /// The age of the oldest pending request, in ms; 0 if there is none.
     pub fn silence(&self) -> f64 {
         let state = self.0.state.borrow();
         let oldest = state.awaited.values().next();
         oldest.map_or(0.0, |awaited| js_sys::Date::now() - awaited.since)
     }
 
-    /// Ends the worker in the midst of what it does, and starts another.
+    /// Terminates the worker, drops the pending requests and starts a new worker.
     pub fn restart(&self) {
         let mut state = self.0.state.borrow_mut();
         state.readiness = Readiness::Starting(Vec::new());
@@ -147,7 +145,7 @@ impl Carrier {
         self.0.start_worker();
     }
 
-    /// Connects to the server, unless that was done before.
+    /// Connects to the server. Later calls do nothing.
     pub fn connect(&self) {
         if matches!(*self.0.far_end.borrow(), FarEnd::None) {
             self.0.connect(0);
@@ -182,7 +180,7 @@ impl Line {
         *self.far_end.borrow_mut() = worker.unwrap_or_else(|| FarEnd::Page(PageEnd::start(&line)));
     }
 
-    /// There is no worker after all: the page simulates by itself.
+    /// Falls back to running the lab on the main thread.
     fn do_without_worker(self: &Rc<Self>) {
         *self.far_end.borrow_mut() = FarEnd::Page(PageEnd::start(&Rc::downgrade(self)));
     }
@@ -206,7 +204,7 @@ impl Line {
         }
     }
 
-    /// Nobody is there for a while: what was asked will not be answered.
+    /// The server disconnected: rejects the pending requests.
     fn on_away(&self, retry_s: u32) {
         let mut state = self.state.borrow_mut();
         state.readiness = Readiness::Away;
@@ -229,5 +227,5 @@ impl Line {
     }
 }
 
-/// The line, as its far end knows it.
+/// An endpoint's back reference to its connection.
 type Behind = Weak<Line>;

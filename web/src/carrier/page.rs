@@ -1,6 +1,5 @@
-//! The far end on the page itself: where the browser allows no worker, as in a frame with
-//! `sandbox`, and where the worker's script is not to be had any more. A long simulation holds up
-//! the page.
+//! The main-thread endpoint: the fallback if the browser allows no worker (as in a frame with
+//! `sandbox`) or the worker script cannot be loaded. A long simulation blocks the UI.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -19,7 +18,7 @@ pub struct PageEnd {
 }
 
 impl PageEnd {
-    /// A new lab, which is ready as soon as whoever asks for it has done.
+    /// Creates a lab, and reports it ready in a later turn of the event loop.
     pub fn start(line: &Behind) -> PageEnd {
         let behind = line.clone();
         Timeout::new(0, move || {
@@ -32,7 +31,8 @@ impl PageEnd {
         PageEnd { lab: Rc::new(RefCell::new(lab)), line: line.clone() }
     }
 
-    /// Answers later, as a worker does; the page draws in between.
+    /// Handles the request asynchronously, like a worker, so that the browser can render in
+    /// between.
     pub fn post(&self, bytes: &JsValue) {
         let request: Request = wire::decode(bytes);
         let (lab, line) = (self.lab.clone(), self.line.clone());

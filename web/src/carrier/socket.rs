@@ -1,7 +1,7 @@
-//! The far end in a server: a WebSocket, which is opened again when it was closed.
+//! The server endpoint: a WebSocket that reconnects automatically.
 //!
-//! Each frame is one request, or one answer, in bytes. After a failure the next attempt waits,
-//! twice as long each time up to eight seconds; an attempt that succeeded forgets the failures.
+//! Each binary frame holds one request or one response. Reconnection uses exponential backoff up to
+//! eight seconds; a successful connection resets it.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -16,17 +16,17 @@ use web_sys::{BinaryType, MessageEvent, Url, WebSocket};
 use super::Behind;
 use crate::wire;
 
-/// Where the server listens, and what it has to offer, both beside the page.
+/// The relative URLs of the WebSocket and of the server's list of available worlds.
 const ADDRESS: &str = "live";
 const OFFER: &str = "worlds.json";
-/// The longest wait between two attempts.
+/// The maximum reconnection delay, in seconds.
 const RETRY_MAX_S: u32 = 8;
 
-/// The socket, and the ears that listen to it; nothing if the address itself was refused.
+/// The WebSocket and its event listeners; `None` if the browser rejected the URL.
 pub struct SocketEnd(Option<(WebSocket, [EventListener; 3])>);
 
 impl SocketEnd {
-    /// Connects, after so many failures in a row.
+    /// Connects. `failures` is the number of consecutive failed attempts so far.
     pub fn open(line: &Behind, failures: u32) -> SocketEnd {
         let socket = address().and_then(|address| WebSocket::new(&address).ok());
         if socket.is_none() {
@@ -46,13 +46,13 @@ impl SocketEnd {
 
     pub fn post(&self, bytes: &JsValue) {
         if let Some((socket, _)) = &self.0 {
-            // A socket that is just closing says so by itself.
+            // If the socket is closing, its `close` event reports the failure.
             socket.send_with_js_u8_array(bytes.unchecked_ref()).ok();
         }
     }
 }
 
-/// The address of the socket: that of the page, in the words of WebSockets.
+/// The WebSocket's URL: resolved against the document, with the scheme `ws` or `wss`.
 fn address() -> Option<String> {
     let url = Url::new_with_base(ADDRESS, &document().base_uri().ok()??).ok()?;
     url.set_protocol(if url.protocol() == "https:" { "wss:" } else { "ws:" });
@@ -87,7 +87,7 @@ fn hear_closing(socket: &WebSocket, line: &Behind, failures: &Rc<Cell<u32>>) -> 
     EventListener::new(socket, "close", move |_| retry(&line, failures.get()))
 }
 
-/// Says that nobody is there, and tries again after a while.
+/// Reports the disconnection and schedules a reconnection attempt.
 fn retry(line: &Behind, failures: u32) {
     let seconds = wait_s(failures);
     let again = line.clone();
@@ -105,10 +105,10 @@ fn retry(line: &Behind, failures: u32) {
     }
 }
 
-/// Asks the server for something that brings a new ticket, for browsers that do not send a password
+/// Makes an HTTP request to get a new authentication ticket, for browsers that send no password
 /// with a WebSocket.
 async fn renew_ticket() {
-    // Without an answer the attempt that follows fails, and is repeated.
+    // If this fails, the connection attempt that follows fails too, and is retried.
     JsFuture::from(window().fetch_with_str(OFFER)).await.ok();
 }
 

@@ -1,4 +1,4 @@
-//! The far end in a worker of this page.
+//! The web worker endpoint.
 
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
@@ -9,14 +9,14 @@ use web_sys::{ErrorEvent, MessageEvent, Worker, WorkerOptions, WorkerType};
 use super::{Behind, Line};
 use crate::wire::{self, FromWorker};
 
-/// The worker, and the ears that listen to it; it ends with them.
+/// A worker and its event listeners. Dropping it terminates the worker.
 pub struct WorkerEnd {
     worker: Worker,
     _listeners: [EventListener; 2],
 }
 
 impl WorkerEnd {
-    /// Starts a worker, unless the browser allows none.
+    /// Starts a worker; `None` if the browser allows none.
     pub fn start(line: &Behind) -> Option<WorkerEnd> {
         let worker = worker_of("worker.js")?;
         let listeners = [hear_messages(&worker, line), hear_errors(&worker, line)];
@@ -57,15 +57,16 @@ fn hear(line: &Line, message: FromWorker) {
     }
 }
 
-/// The event has a text when a script failed, and none when there was no script: the server is
-/// gone. Then the page does without.
+/// Listens for worker errors. An `ErrorEvent` means that the script failed. A plain event means
+/// that the script could not be loaded (the server is gone), and the lab falls back to the main
+/// thread.
 fn hear_errors(worker: &Worker, line: &Behind) -> EventListener {
     let line = line.clone();
     EventListener::new(worker, "error", move |event| {
         let Some(line) = line.upgrade() else { return };
         match event.dyn_ref::<ErrorEvent>() {
             Some(error) => line.on_broken(&error.message()),
-            // This very listener ends with the worker, so it must have done before.
+            // Deferred, because replacing the worker drops this listener while it is running.
             None => {
                 Timeout::new(0, move || line.do_without_worker()).forget();
             }

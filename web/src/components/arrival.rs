@@ -1,4 +1,5 @@
-//! How a person came to where the lesson stands, and the way to where they might rather be.
+//! The banner that shows how a lesson was opened (resumed, restarted or from a shared link), with a
+//! button for the alternative.
 
 use yew::prelude::*;
 
@@ -7,7 +8,7 @@ use crate::lab::Ask;
 use crate::model::Arrival;
 use crate::places::{go, resume, start_again};
 
-/// Above the lesson; of the lesson with this key.
+/// Renders the banner above the lesson. `key` is the lesson's storage key.
 pub fn arrival(arrival: &Arrival, key: Option<&str>, has_progress: bool, asker: &Asker) -> Html {
     match arrival {
         Arrival::Resumed => html! {
@@ -42,7 +43,7 @@ pub fn arrival(arrival: &Arrival, key: Option<&str>, has_progress: bool, asker: 
     }
 }
 
-/// Plays the lesson from its beginning.
+/// Renders the button that restarts the lesson.
 pub fn start_again_button(arrival: &Arrival, asker: &Asker) -> Html {
     let (asker, arrival) = (asker.clone(), arrival.clone());
     let on_click = Callback::from(move |_: MouseEvent| start_again(&arrival, &asker));

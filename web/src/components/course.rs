@@ -1,4 +1,4 @@
-//! The sheet that asks whether to begin the whole course again, and takes it back.
+//! The dialog that resets the progress of the whole course, with undo.
 
 use std::rc::Rc;
 

@@ -5,7 +5,7 @@ use yew::prelude::*;
 use crate::course::Entry;
 use crate::lab::{LessonState, RunnerAsk};
 
-/// `again` is the button that starts the lesson again.
+/// Renders the result card. `again` is the button that restarts the lesson.
 pub fn ending(state: &LessonState, next: Option<&Entry>, again: Html) -> Html {
     let results: Vec<Html> = ["Predictions", "Questions", "Goals"]
         .into_iter()
@@ -33,7 +33,7 @@ pub fn ending(state: &LessonState, next: Option<&Entry>, again: Html) -> Html {
     }
 }
 
-/// The kind of a question, and whether the learner got it right.
+/// Returns the kind of a verdict (0 prediction, 1 quiz, 2 goal) and whether the learner succeeded.
 fn outcome(verdict: &RunnerAsk) -> Option<(usize, bool)> {
     match verdict {
         RunnerAsk::Verdict { chosen, right, .. } => Some((0, *right == Some(*chosen))),

@@ -1,7 +1,7 @@
 //! A `goal` block: a task for the learner, who acts in the terminal and on the stage.
 //!
-//! The card says what may be used, and how much of the budget is spent. It judges nothing: the lab
-//! says when the goal is reached.
+//! The card shows the allowed tools and how much of the budget is spent. The lab, not the card,
+//! decides when the goal is reached.
 
 use hashslot_core::lab::Check;
 use hashslot_core::lesson::Goal;
@@ -19,15 +19,15 @@ use crate::model::Action;
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub goal: Goal,
-    /// How it ended, once it has.
+    /// The result; `None` while the goal is open.
     pub verdict: Option<RunnerAsk>,
-    /// Whether the lesson stands at this block.
+    /// Whether this is the lesson's current block.
     pub is_current: bool,
-    /// What the steps of the learner have cost so far.
+    /// The budget that the learner's steps have used so far.
     pub spent: u32,
-    /// The conditions at the shown moment; empty unless the lesson stands here.
+    /// The state of each condition at the shown time; empty unless this is the current block.
     pub checks: Vec<Check>,
-    /// Whether a room is looking, which can be shown the answer without trying.
+    /// Whether presenter mode is on, in which the answer can be shown without an attempt.
     pub is_for_room: bool,
     pub on_do: Callback<Ask>,
 }
@@ -81,7 +81,7 @@ pub fn GoalBlock(props: &Props) -> Html {
     }
 }
 
-/// Why this attempt may have failed.
+/// A message for an attempt that has failed or has used up its budget; otherwise `None`.
 fn setback(props: &Props) -> Option<&'static str> {
     let is_open = props.checks.contains(&Check::Open);
     match () {
@@ -95,7 +95,7 @@ fn setback(props: &Props) -> Option<&'static str> {
     }
 }
 
-/// What one can do before the goal is reached.
+/// Renders the buttons of an open goal.
 fn buttons(props: &Props, hints: &UseStateHandle<usize>, asker: &Asker) -> Html {
     let ask = |ask: Ask| props.on_do.reform(move |_: MouseEvent| ask.clone());
     if props.is_for_room {
@@ -133,17 +133,17 @@ fn begin_again(props: &Props) -> Html {
     html! { <button class="again" type="button" onclick={on_click}>{ "Begin again" }</button> }
 }
 
-/// Leads to the line of the terminal, and opens it if it is closed.
+/// Focuses the terminal's input, or opens the terminal if it is closed.
 fn to_terminal(asker: &Asker) {
     let line = gloo::utils::document().get_element_by_id("terminal-line");
     match line.and_then(|line| line.dyn_into::<HtmlElement>().ok()) {
-        // What is on the page can have the focus.
+        // Focusing an element in the document does not fail.
         Some(line) => drop(line.focus()),
         None => asker.tell(Action::ToggleTerminal),
     }
 }
 
-/// How the goal ended, and the solution to be watched.
+/// Renders the goal's result and the button that plays a solution.
 fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
     let goal = &props.goal;
     let stars = spent.map(|spent| goal.stars(spent));
@@ -181,7 +181,7 @@ fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
     }
 }
 
-/// Full stars, and empty ones up to three.
+/// Formats a rating as filled and empty stars, three in all.
 fn drawn(stars: usize) -> String {
     ["\u{2605}".repeat(stars), "\u{2606}".repeat(3 - stars)].concat()
 }

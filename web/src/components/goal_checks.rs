@@ -1,4 +1,5 @@
-//! The conditions of a goal as a list that ticks itself. A state also has a small picture.
+//! The checklist of a goal's conditions. A condition on cluster state is drawn as a small node
+//! card.
 
 use hashslot_core::lab::Check;
 use hashslot_core::lesson::{Wanted, What};
@@ -56,7 +57,7 @@ fn state(condition: &Condition, held: Span, check: Check) -> Html {
     }
 }
 
-/// The card that a condition asks for: its node, its role, and one row.
+/// The card that illustrates a condition: the node, its role, and one row.
 fn target(condition: &Condition) -> (String, &'static str, String) {
     let (node, role, row) = match *condition {
         Condition::IsMaster(node) => (node, "is master", String::new()),

@@ -1,4 +1,4 @@
-//! The top line: the way to the course, the lesson and its progress, and a menu with all else.
+//! The header bar: the link to the course, the lesson's title and progress, and the menu.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -26,14 +26,14 @@ use crate::worlds::{Offer, World, Worlds};
 pub struct Props {
     pub lesson: Option<Arc<Lesson>>,
     pub course: Rc<Vec<Entry>>,
-    /// What the progress of the lesson that is open is kept under.
+    /// The storage key of the open lesson's progress.
     pub open: Option<AttrValue>,
     pub arrival: Arrival,
-    /// The block at which the lesson stands.
+    /// The index of the lesson's current block.
     pub block: Option<usize>,
-    /// The version that the worker gave; `None` until it answers.
+    /// The engine version that the worker reported; `None` until it responds.
     pub engine: Option<AttrValue>,
-    /// The moment on the stage.
+    /// The simulated time shown on the stage.
     pub elapsed: Option<Span>,
     pub worlds: Worlds,
 }
@@ -69,7 +69,8 @@ pub fn Header(props: &Props) -> Html {
     }
 }
 
-/// A segment for each section of the lesson; for each question, if it has no sections.
+/// Renders the progress bar: one segment per section, or per interactive block if the lesson has no
+/// sections.
 fn progress(lesson: &Lesson, block: usize) -> Html {
     let has_sections = lesson.blocks.iter().map(headings).sum::<usize>() > 1;
     let parts = |it: &Block| if has_sections { headings(it) } else { usize::from(!it.is_text()) };
@@ -119,7 +120,7 @@ fn Menu(props: &MenuProps) -> Html {
         let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
         files::open_first(input.and_then(|input| input.files()), &worlds);
     };
-    // How far the lessons are may have changed since it was open last.
+    // Render again on toggle: the stored progress may have changed since the menu was last open.
     let look = use_force_update();
     let on_toggle = move |_: Event| look.force_update();
     let entry = |key: &str, address: &str, title: &str, minutes: Option<u32>, about: &str| {
@@ -184,9 +185,9 @@ fn Menu(props: &MenuProps) -> Html {
     }
 }
 
-/// From where the open lesson, and the whole course, begin again.
+/// Renders the menu items that restart the lesson or the course, and the server selector.
 fn beginnings(props: &MenuProps) -> Html {
-    // A run that was opened has no file, and keeps its server.
+    // A lesson opened from a saved run has no file, and its server version cannot be changed.
     let lesson = props.lesson.as_ref().filter(|lesson| !lesson.file.is_empty());
     let (page, arrival) = (props.worlds.page.clone(), props.arrival.clone());
     let on_lesson = move |_: MouseEvent| {
@@ -211,7 +212,7 @@ fn beginnings(props: &MenuProps) -> Html {
     }
 }
 
-/// Whose rules the nodes follow; another server plays the lesson from its beginning.
+/// Renders the server version selector. Choosing another version restarts the lesson.
 fn servers(lesson: &Arc<Lesson>, page: &Asker) -> Html {
     let (lesson, page) = (lesson.clone(), page.clone());
     let version = lesson.front.version;
@@ -231,11 +232,11 @@ fn servers(lesson: &Arc<Lesson>, page: &Asker) -> Html {
     }
 }
 
-/// Closes the open menu, and gives the focus back to its button; whether it was open.
+/// Closes the menu and returns the focus to its button. Returns whether it was open.
 pub fn close_menu() -> bool {
     let find = |selector| gloo::utils::document().query_selector(selector).ok().flatten();
     let Some(menu) = find("details.menu[open]") else { return false };
-    // It is there, as the selector says.
+    // The selector guarantees that the attribute exists.
     menu.remove_attribute("open").ok();
     let button = menu.first_element_child().and_then(|it| it.dyn_into::<HtmlElement>().ok());
     button.and_then(|button| button.focus().ok());

@@ -1,4 +1,4 @@
-//! The sheet with the keys, and with the settings.
+//! The dialog with the settings and the keyboard shortcuts.
 
 use yew::prelude::*;
 
@@ -11,7 +11,7 @@ use crate::memory;
 use crate::model::{Action, Pace};
 use crate::watching::present;
 
-/// What each key does, by what it is about.
+/// The keyboard shortcuts and their descriptions, grouped by topic.
 const KEYS: [(&str, &[(&str, &str)]); 3] = [
     (
         "Time",

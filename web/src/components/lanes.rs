@@ -1,4 +1,4 @@
-//! The runs side by side: the lesson's own, and what the learner did differently.
+//! The branches of a run as parallel timelines: the lesson's own and those that the learner forked.
 
 use std::rc::Rc;
 
@@ -9,7 +9,7 @@ use super::track::tone;
 use crate::lab::{Lane, Shown};
 use crate::moves::Move;
 
-/// So many lanes are shown; the others are in a list that opens.
+/// The number of lanes shown; the rest are in a collapsed list.
 const LANES_MAX: usize = 3;
 
 #[derive(Properties, PartialEq)]

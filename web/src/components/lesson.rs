@@ -1,4 +1,4 @@
-//! The lesson column: what was read and done so far, and the one thing to do next.
+//! The lesson column: the blocks reached so far and the next action.
 //!
 //! The blocks up to the current one are shown. At any time there is at most one primary control,
 //! marked `#primary`; when it changes it gets the focus, so that a lesson can be played through by
@@ -33,16 +33,16 @@ use crate::reveal::Revealed;
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub lesson: Option<Arc<Lesson>>,
-    /// What its progress is kept under.
+    /// The storage key of the lesson's progress.
     pub place: Option<AttrValue>,
     pub course: Rc<Vec<Entry>>,
-    /// How far it is.
+    /// The lesson state as far as playback has revealed it.
     pub revealed: Option<Revealed>,
     /// The option of the open prediction that was chosen on the stage.
     pub picked: Option<usize>,
     pub trouble: Option<Trouble>,
     pub arrival: Arrival,
-    /// Whether a room is looking, and answers stay covered.
+    /// Whether presenter mode is on, in which answers stay hidden.
     pub is_presenting: bool,
     /// The first paragraphs of the lesson, shown until the worker has opened it.
     pub intro: Option<Element>,
@@ -107,7 +107,8 @@ pub fn LessonColumn(props: &Props) -> Html {
     }
 }
 
-/// `None` while the lesson goes on by itself, or waits for a learner who has left it.
+/// The action for the bottom bar; `None` while the lesson advances automatically, or the learner is
+/// on another branch.
 fn next_action(lesson: &Lesson, revealed: &Revealed) -> Option<Next> {
     let (state, block) = (&revealed.state, revealed.state.block);
     match lesson.blocks.get(block) {
@@ -163,7 +164,7 @@ fn block(
     }
 }
 
-/// What stands below the blocks while the learner is on a run of their own.
+/// Renders the notice shown below the blocks while the learner is on another branch.
 fn away(asker: &Asker) -> Html {
     let asker = asker.clone();
     let on_click = move |_: MouseEvent| asker.look(Ask::BackToLesson);
@@ -177,7 +178,7 @@ fn away(asker: &Asker) -> Html {
     }
 }
 
-/// Why no lesson is open, and which there are.
+/// Renders the error that kept a lesson from opening, and links to the available lessons.
 fn nothing_open(trouble: &Trouble, course: &[Entry]) -> Html {
     let said = match trouble {
         Trouble::Lost => html! { <p>{ "No lesson can be played now." }</p> },
@@ -202,8 +203,8 @@ fn mistakes(texts: &[AttrValue]) -> Html {
     }
 }
 
-/// Where the lesson points is ringed, once, as the lesson comes to it; the rings go with
-/// its next step.
+/// Hook: highlights the targets of the `look` blocks that the lesson has just passed. The
+/// highlights are cleared at its next step.
 #[hook]
 fn use_sights(props: &Props, asker: &Asker) {
     let lesson = props.lesson.clone();
@@ -225,7 +226,7 @@ fn use_sights(props: &Props, asker: &Asker) {
     });
 }
 
-/// Opens the tab in which a sight is to be seen.
+/// Opens the dock tab that shows a `look` target, if there is one.
 pub fn open_sight(sight: Sight, asker: &Asker) {
     match sight {
         Sight::Beliefs(_) => asker.tell(Action::OpenTab(Some(Tab::Beliefs))),
@@ -235,10 +236,10 @@ pub fn open_sight(sight: Sight, asker: &Asker) {
     }
 }
 
-/// The blocks up to this one stand at the top of the lesson, and need no scrolling.
+/// The blocks up to this index are at the top of the lesson and need no scrolling.
 const BEGINNING: usize = 1;
 
-/// Brings what is new into view, and the focus to the primary control.
+/// Hook: scrolls new blocks into view and focuses the primary control.
 #[hook]
 fn use_focus_on_primary(step: Option<(usize, Next)>, is_begun: bool) {
     let seen = use_mut_ref(BTreeSet::<usize>::new);
@@ -248,7 +249,7 @@ fn use_focus_on_primary(step: Option<(usize, Next)>, is_begun: bool) {
         if let Some(primary) = &primary {
             let options = FocusOptions::new();
             options.set_prevent_scroll(true);
-            // It is an element of this page, and may have the focus already.
+            // Ignore the error: the element is in the document and may already have the focus.
             let _ = primary.focus_with_options(&options);
         }
         let mut seen = seen.borrow_mut();
@@ -260,7 +261,7 @@ fn use_focus_on_primary(step: Option<(usize, Next)>, is_begun: bool) {
         seen.extend(0..=*block);
         let news = first_new.and_then(|index| element(&format!("[data-block='{index}']")));
         match news {
-            // A lesson that was opened in its midst shows where it stands.
+            // A resumed lesson scrolls to its current block.
             _ if is_fresh && is_begun && *block > BEGINNING => {
                 let here = element(&format!("[data-block='{block}']"));
                 here.iter().for_each(|it| scroll_to(it, ScrollLogicalPosition::Start));
@@ -272,7 +273,7 @@ fn use_focus_on_primary(step: Option<(usize, Next)>, is_begun: bool) {
     });
 }
 
-/// Brings into view that the lesson waits, or why no lesson is open.
+/// Hook: scrolls the "lesson waits" notice or the error message into view.
 #[hook]
 fn use_sight_of_notice(is_away: bool, trouble: Option<Trouble>) {
     use_effect_with((is_away, trouble), |_| {
@@ -286,7 +287,8 @@ pub(super) fn element(selector: &str) -> Option<HtmlElement> {
     found.and_then(|element| element.dyn_into().ok())
 }
 
-/// How it moves there is up to the style sheet, which knows who wants no motion.
+/// Scrolls an element into view. The style sheet decides whether to animate, honouring
+/// `prefers-reduced-motion`.
 pub(super) fn scroll_to(element: &HtmlElement, to: ScrollLogicalPosition) {
     let options = ScrollIntoViewOptions::new();
     options.set_block(to);

@@ -1,5 +1,5 @@
-//! A `look` block: a line that says where on the page there is something to see, and a button that
-//! leads there.
+//! A `look` block: a line that points to a part of the UI, and a button that opens or highlights
+//! it.
 
 use hashslot_core::lesson::{Look, Sight};
 use yew::prelude::*;

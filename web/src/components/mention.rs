@@ -1,4 +1,5 @@
-//! Nodes and keys in the prose. Each has the colour of its card, and pointing at either marks both.
+//! Mentions of nodes and keys in lesson prose. Each has the colour of its card, and hovering over
+//! either highlights both.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -75,12 +76,12 @@ fn Mention(props: &Props) -> Html {
     html! { <@{tag} {class} data-ref={reference}>{ &props.text }</@> }
 }
 
-/// Inline code, which may be a key.
+/// Renders inline code, coloured if it is a key that the lesson uses.
 pub fn code(text: &str) -> Html {
     html! { <Mention text={text.to_owned()} is_code=true /> }
 }
 
-/// Plain text, in which numbers may be ports.
+/// Renders plain text, with the ports of nodes coloured.
 pub fn words(text: &str) -> Html {
     let part = |(part, is_port): (&str, bool)| match is_port {
         true => html! { <Mention text={part.to_owned()} is_code=false /> },
@@ -89,7 +90,7 @@ pub fn words(text: &str) -> Html {
     split_at_ports(text).into_iter().map(part).collect()
 }
 
-/// The parts of a text, each with whether it is a number of four digits that stands alone.
+/// Splits a text into parts, each flagged with whether it is a standalone four-digit number.
 fn split_at_ports(text: &str) -> Vec<(&str, bool)> {
     let (mut parts, mut begin, mut at) = (Vec::new(), 0, 0);
     for word in text.split_inclusive(|letter: char| !letter.is_alphanumeric()) {
@@ -105,7 +106,7 @@ fn split_at_ports(text: &str) -> Vec<(&str, bool)> {
     parts
 }
 
-/// Marks every element that has the same `data-ref` as the one under the pointer or the focus.
+/// Hook: highlights every element that has the same `data-ref` as the hovered or focused one.
 #[hook]
 pub fn use_pointing() {
     use_effect_with((), |()| {
@@ -128,7 +129,7 @@ fn point(event: &web_sys::Event) {
     for element in (0..all.length()).filter_map(|index| all.get(index)) {
         let element: Element = element.unchecked_into();
         let is_same = element.get_attribute("data-ref") == pointed;
-        // The name of the attribute is valid.
+        // Fails only for an invalid attribute name.
         element.toggle_attribute_with_force("data-pointed", is_same).ok();
     }
 }

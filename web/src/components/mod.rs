@@ -1,5 +1,4 @@
-//! The parts of the page, one a file. Each gets plain data and names the intentions that it
-//! reports.
+//! The UI components, one per file. Each renders plain data and reports the user's actions.
 
 mod arrival;
 pub mod course;
@@ -37,13 +36,13 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlSelectElement;
 use yew::prelude::Event;
 
-/// The value that was chosen in a list.
+/// The selected value of the `<select>` element that fired `event`.
 pub fn chosen(event: &Event) -> Option<String> {
     let list: HtmlSelectElement = event.target()?.dyn_into().ok()?;
     Some(list.value())
 }
 
-/// A moment as people say it: `6.31 s`, and where a hundredth is too coarse, `0.29 ms`.
+/// Formats a duration for display: `6.31 s`, or below 10 ms, `0.29 ms`.
 pub fn spoken(span: Span) -> String {
     match span.micros() {
         0 => "0 s".to_owned(),

@@ -8,14 +8,14 @@ use super::lesson::{element, scroll_to};
 use crate::asker::use_asker;
 use crate::lab::{Ask, RunnerAsk};
 
-/// What the bar offers.
+/// The action that the bar offers.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Next {
     /// Runs these steps, the rest of a block.
     Run { block: usize, steps: Vec<String> },
     /// Skips the rest of the playback.
     Skip,
-    /// The control is in the current block. The bar leads there while it is out of view.
+    /// The primary control is in the current block. The bar scrolls to it if it is out of view.
     Below(usize, RunnerAsk),
 }
 
@@ -57,7 +57,7 @@ pub fn NextAction(props: &Props) -> Html {
             element("#primary").iter().for_each(|it| scroll_to(it, ScrollLogicalPosition::Center))
         }
     };
-    // The keyboard's focus is on the control itself.
+    // The keyboard focus stays on the primary control, so the floating button is not a tab stop.
     let tabindex = (id != "primary").then_some("-1");
     html! {
         <p class={classes!("next-action", (id != "primary").then_some("floating"))}>

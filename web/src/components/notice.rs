@@ -1,4 +1,4 @@
-//! A line over the page that must not be missed: it stays until the person closes it.
+//! A banner for important notices, shown until the user closes it.
 
 use yew::prelude::*;
 
@@ -8,7 +8,7 @@ use crate::model::Action;
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub text: AttrValue,
-    /// The page's own world, which has it to say, whichever is shown.
+    /// The client of the in-browser world, whose model holds the notice whichever world is shown.
     pub page: Asker,
 }
 

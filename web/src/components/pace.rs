@@ -1,4 +1,4 @@
-//! The list of paces: how fast the page plays what has happened.
+//! The playback speed selector.
 
 use wasm_bindgen::JsCast;
 use web_sys::HtmlSelectElement;
@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::asker::use_asker;
 use crate::model::{Action, Pace};
 
-/// The paces that can be chosen, by their names.
+/// The selectable playback speeds, with their labels.
 const PACES: [(&str, Pace); 8] = [
     ("step by step", Pace::Story),
     ("step by step, no stops", Pace::Film),

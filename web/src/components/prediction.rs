@@ -14,13 +14,13 @@ use crate::lab::{Ask, RunnerAsk};
 pub struct Props {
     pub index: usize,
     pub predict: Predict,
-    /// The verdict, once there is one.
+    /// The result; `None` until the learner has answered.
     pub verdict: Option<RunnerAsk>,
-    /// Whether the lesson stands at this block.
+    /// Whether this is the lesson's current block.
     pub is_current: bool,
     /// The option that was chosen by a click on a node.
     pub picked: Option<usize>,
-    /// Whether the answer stays covered until it is asked for: the room is still thinking.
+    /// Whether the answer stays hidden until the presenter reveals it.
     pub is_covered: bool,
     pub on_do: Callback<Ask>,
 }
@@ -38,11 +38,11 @@ pub fn Prediction(props: &Props) -> Html {
         }
     };
     let has_verdict = props.verdict.is_some();
-    // Whoever comes back to an answer has seen it.
+    // A block that is mounted with a verdict has been revealed before.
     let uncovered = use_state(|| has_verdict);
-    // What the lesson has left behind stays uncovered, whoever comes back to it.
+    // Only the current block hides its answer.
     let is_hidden = props.is_covered && has_verdict && props.is_current && !*uncovered;
-    // A room was shown the answer; nobody chose.
+    // The presenter revealed the answer without choosing an option.
     let is_neutral = props.is_covered && chosen.is_none();
     let on_commit = {
         let (chosen, on_do) = (chosen.clone(), props.on_do.clone());
@@ -151,8 +151,8 @@ fn names_nodes(predict: &Predict) -> bool {
         > 1
 }
 
-/// The option that a typed reply means: the one with exactly these words, or else the only one that
-/// has all of them. Letter case, quotes and notes such as `(error)` do not matter.
+/// The option that matches a typed reply: the one with exactly these words, or else the only one
+/// that contains all of them. Letter case, quotes and prefixes such as `(error)` are ignored.
 fn option_typed(predict: &Predict, typed: &str) -> Option<usize> {
     fn words(text: &str) -> Vec<String> {
         let words =
@@ -170,7 +170,7 @@ fn only(predict: &Predict, fits: impl Fn(&str) -> bool) -> Option<usize> {
     found.next().filter(|_| found.next().is_none())
 }
 
-/// The way on for a room: with a clicker nobody can choose.
+/// Renders the "Show the answer" button of presenter mode, since a clicker cannot choose an option.
 pub fn show_answer(on_click: Callback<MouseEvent>) -> Html {
     html! {
         <button id="primary" class="primary uncover" type="button" onclick={on_click}>
@@ -179,7 +179,7 @@ pub fn show_answer(on_click: Callback<MouseEvent>) -> Html {
     }
 }
 
-/// Said beside an option, for those who do not see its colour.
+/// Renders the text label of a correct or chosen option, so that colour is not the only cue.
 fn sign(committed: Option<usize>, right: Option<usize>, index: usize) -> Html {
     match committed {
         _ if right == Some(index) => html! { <span class="sign">{ "Redis" }</span> },
@@ -188,7 +188,7 @@ fn sign(committed: Option<usize>, right: Option<usize>, index: usize) -> Html {
     }
 }
 
-/// What came of it; of the option to which somebody committed, also whether it was right.
+/// Renders the actual reply and, if the learner committed to an option, whether it was right.
 fn verdict(props: &Props, committed: Option<usize>) -> Html {
     let Some(RunnerAsk::Verdict { chosen, right, got, counter, .. }) = &props.verdict else {
         return Html::default();
@@ -234,7 +234,8 @@ fn verdict(props: &Props, committed: Option<usize>) -> Html {
     }
 }
 
-/// The other run, from the same moment, in which the answer would have been right.
+/// Renders the counterfactual run, forked at the same time, in which the answer would have been
+/// right.
 fn counter_run(choice: &Choice, got: &[String], came_true: bool) -> Html {
     let steps = choice.counters.iter().map(|counter| {
         html! { <code class="prompt">{ counter.step.to_string() }</code> }

@@ -1,5 +1,5 @@
-//! Prose: the nodes of Markdown, drawn. Nothing but these nodes becomes an element, so a lesson
-//! cannot bring markup of its own.
+//! Renders lesson prose from its Markdown syntax tree. Only these nodes become elements, so a
+//! lesson cannot inject markup.
 
 use hashslot_core::lab::Shelf;
 use hashslot_core::lesson::{Inline, Markdown, Node};
@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::mention;
 
-/// How a link begins to a lesson that lies beside the page.
+/// The prefix of a link to a lesson file that is served next to the web app.
 const BESIDE_LINK: &str = "#file=";
 
 #[derive(Properties, PartialEq)]
@@ -21,12 +21,12 @@ pub fn Prose(props: &Props) -> Html {
     prose(&props.text)
 }
 
-/// The blocks of a text.
+/// Renders Markdown as block elements.
 pub fn prose(text: &Markdown) -> Html {
     html! { <>{ for text.nodes.iter().map(block) }</> }
 }
 
-/// A text that stands in a line, such as an option: its paragraphs one after the other.
+/// Renders Markdown inline, without paragraph elements, e.g. for an option's label.
 pub fn line_of(text: &Markdown) -> Html {
     let only = |node: &Node| match node {
         Node::Paragraph(parts) | Node::Heading { inlines: parts, .. } => inlines(parts),
@@ -37,7 +37,7 @@ pub fn line_of(text: &Markdown) -> Html {
 
 fn block(node: &Node) -> Html {
     match node {
-        // The page's own name is the first heading: those of lessons stand below it.
+        // The app's name is the `h1`, so lesson headings move down one level.
         Node::Heading { level: 1, inlines: parts } => html! { <h2>{ inlines(parts) }</h2> },
         Node::Heading { level: 2, inlines: parts } => html! { <h3>{ inlines(parts) }</h3> },
         Node::Heading { inlines: parts, .. } => html! { <h4>{ inlines(parts) }</h4> },
@@ -55,7 +55,7 @@ fn block(node: &Node) -> Html {
     }
 }
 
-/// An item whose only paragraph needs no room of its own.
+/// Renders a list item; a single paragraph is rendered without a `p` element.
 fn item(nodes: &Vec<Node>) -> Html {
     match nodes.as_slice() {
         [Node::Paragraph(parts)] => html! { <li>{ inlines(parts) }</li> },
@@ -97,8 +97,8 @@ fn inline(part: &Inline) -> Html {
     }
 }
 
-/// A link: to a lesson that comes with the program, to one beside the page, or to another site.
-/// What else lies beside a lesson is not here, so a link to it is only named.
+/// Renders a link to a built-in lesson, to a lesson served next to the app, or to another site.
+/// Other relative targets are not available, so they are shown as text.
 fn link(to: &str, content: Html) -> Html {
     if let Some(shelved) = Shelf::linked(to) {
         return html! { <a href={format!("#lesson={}", shelved.id)}>{ content }</a> };
@@ -115,8 +115,8 @@ fn link(to: &str, content: Html) -> Html {
     }
 }
 
-/// A picture that is in the lesson's own text is shown. Nothing is fetched from elsewhere: that
-/// would tell others who reads which lesson, and need a network.
+/// Renders an image if it is a `data:` URL. Other images are not fetched: that would reveal who
+/// reads which lesson, and need a network.
 fn picture(from: &str, about: &str) -> Html {
     if from.starts_with("data:") {
         return html! { <img src={from.to_owned()} alt={about.to_owned()} /> };
@@ -129,14 +129,14 @@ fn picture(from: &str, about: &str) -> Html {
     }
 }
 
-/// Where an address leads.
+/// The kind of a link's target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Way {
-    /// To another site, or to a person.
+    /// An absolute URL: another site or a `mailto:` address.
     Outside,
-    /// To a file that lies where the lesson's file lies.
+    /// A path relative to the lesson's file.
     Beside,
-    /// To nothing, or to a heading of this text.
+    /// An empty URL or a fragment.
     Nowhere,
 }
 

@@ -1,4 +1,4 @@
-//! A `quiz` block: a question that the author answers, with feedback for each option.
+//! A `quiz` block: a question whose answer the author supplies, with feedback for each option.
 
 use std::collections::BTreeSet;
 
@@ -14,11 +14,11 @@ use crate::lab::{Ask, RunnerAsk};
 pub struct Props {
     pub index: usize,
     pub quiz: Quiz,
-    /// The verdict, once there is one.
+    /// The result; `None` until the learner has answered.
     pub verdict: Option<RunnerAsk>,
-    /// Whether the lesson stands at this block.
+    /// Whether this is the lesson's current block.
     pub is_current: bool,
-    /// Whether a room is looking, which can be shown the answer without choosing.
+    /// Whether presenter mode is on, in which the answer can be shown without choosing.
     pub is_for_room: bool,
     pub on_do: Callback<Ask>,
 }

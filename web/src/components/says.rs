@@ -1,5 +1,4 @@
-//! The says line: what just happened, in one sentence that a screen reader speaks too, and the
-//! question that leads to its causes.
+//! The status line: the shown event in one sentence, as an ARIA live region, and the "Why?" button.
 
 use std::rc::Rc;
 
@@ -15,13 +14,13 @@ use crate::model::Action;
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub shown: Option<Rc<Shown>>,
-    /// What could not be done; it goes before the event.
+    /// An error message; shown instead of the event.
     pub trouble: Option<AttrValue>,
-    /// What is to be said once that is no event; it goes before the event, too.
+    /// A one-off message; shown instead of the event.
     pub note: Option<AttrValue>,
-    /// Whether the simulation has been busy with one thing for a while.
+    /// Whether a request has been pending for a noticeable time.
     pub is_busy: bool,
-    /// How far a cluster is that forms, if the page waits for one.
+    /// The progress message while a cluster is forming.
     pub forming: Option<AttrValue>,
 }
 
@@ -66,7 +65,7 @@ pub fn Says(props: &Props) -> Html {
     }
 }
 
-/// The sentence of the shown event. A redirect is explained, and not only quoted.
+/// The sentence for the shown event. A redirect is explained rather than quoted.
 fn sentence(shown: &Shown) -> Option<String> {
     let told = shown.now.as_ref()?;
     let redirect = shown
@@ -100,7 +99,7 @@ fn sentence(shown: &Shown) -> Option<String> {
     })
 }
 
-/// A long reply as its label on the stage has it. The lesson and the terminal print all of it.
+/// Shortens a long reply to its label on the stage. The lesson and the terminal print it in full.
 fn summary(shown: &Shown, told: &Told) -> Option<String> {
     const QUOTED_MAX: usize = 100;
     let message = shown.scene.messages.last().filter(|it| it.position == told.position)?;

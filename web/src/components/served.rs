@@ -1,5 +1,5 @@
-//! The column beside the stage while a served cluster is watched: how to reach it, who is there,
-//! and what was said to them last.
+//! The column beside the stage for a served cluster: how to connect, the number of clients, and the
+//! latest redirects.
 
 use std::rc::Rc;
 
@@ -12,7 +12,7 @@ use crate::model::FarEnd;
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub shown: Option<Rc<Shown>>,
-    /// Where real clients were sent last, the newest at the end.
+    /// The latest redirects of real clients, oldest first.
     pub redirects: Rc<Vec<Redirected>>,
     pub far_end: FarEnd,
 }
@@ -56,7 +56,7 @@ fn redirect(told: &Redirected) -> Html {
     }
 }
 
-/// Whether the server is there, and how its cluster goes on.
+/// Describes the state of the connection, the number of clients, and whether the clock is paused.
 fn said(far_end: FarEnd, served: Option<&Served>) -> String {
     match (far_end, served) {
         (FarEnd::Away { retry_s }, _) => {

@@ -1,4 +1,4 @@
-//! The sheet from which a lab is shared: as a link that holds all of it, or as a file.
+//! The dialog that shares a lab as a self-contained link or as a file.
 
 use gloo::utils::{document, window};
 use wasm_bindgen::JsCast;
@@ -10,7 +10,8 @@ use crate::asker::{use_answer, use_asker};
 use crate::files;
 use crate::lab::{Answer, Ask};
 
-/// Some programs through which people send links cut longer ones off.
+/// The link length, in bytes, above which the dialog warns: some messaging apps truncate longer
+/// links.
 const LINK_MAX: usize = 8 * 1024;
 
 #[component]
@@ -107,8 +108,8 @@ pub fn Share() -> Html {
     }
 }
 
-/// Selects the link and copies it, in the one way that also works on http pages of other machines;
-/// whether it did.
+/// Selects the link and copies it with `execCommand`, which also works on remote pages served over
+/// plain HTTP. Returns whether it succeeded.
 fn copy(field: &NodeRef) -> bool {
     let Some(field) = field.cast::<HtmlInputElement>() else { return false };
     field.select();
@@ -116,13 +117,13 @@ fn copy(field: &NodeRef) -> bool {
     document.exec_command("copy").unwrap_or(false)
 }
 
-/// Whether the address of the page leads every other computer to itself.
+/// Whether the app was loaded from a loopback address.
 fn is_loopback() -> bool {
     let host = window().location().hostname().unwrap_or_default();
     host.ends_with("localhost") || host.starts_with("127.") || host == "[::1]"
 }
 
-/// The address of the page without what stands behind the `#`.
+/// The app's URL without query and fragment.
 fn here() -> String {
     let location = window().location();
     let part = |part: Result<String, _>| part.unwrap_or_default();

@@ -1,5 +1,5 @@
-//! A sheet: a panel over the page, one at a time. The browser's own dialog keeps the focus inside
-//! and gives it back afterwards.
+//! A modal dialog ("sheet"); at most one is open. The native `<dialog>` element traps the focus and
+//! restores it afterwards.
 
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
@@ -22,7 +22,7 @@ pub fn SheetPanel(props: &Props) -> Html {
         let dialog = dialog.clone();
         use_effect_with((), move |()| {
             if let Some(dialog) = dialog.cast::<HtmlDialogElement>() {
-                // It is in the page, and not open yet.
+                // Does not fail: the dialog is in the document and not open yet.
                 let _ = dialog.show_modal();
             }
         });

@@ -1,4 +1,4 @@
-//! The speed of a served cluster's clock, which is the same for all who use it.
+//! The selector for the speed of a served cluster's clock, which all its users share.
 
 use wasm_bindgen::JsCast;
 use web_sys::HtmlSelectElement;
@@ -7,13 +7,13 @@ use yew::prelude::*;
 use crate::asker::use_asker;
 use crate::lab::Ask;
 
-/// The speeds that can be chosen, in percent of the wall clock's.
+/// The selectable speeds, in percent of real time.
 const SPEEDS: [u32; 7] = [10, 50, 100, 200, 500, 1_000, 10_000];
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub speed_percent: u32,
-    /// What goes before the id, where there are two of them.
+    /// A prefix that keeps the element ID unique when the selector appears twice.
     #[prop_or_default]
     pub lead: AttrValue,
 }
@@ -22,7 +22,7 @@ pub struct Props {
 pub fn SpeedList(props: &Props) -> Html {
     let asker = use_asker();
     let now = props.speed_percent;
-    // A server may have been started with a speed of its own.
+    // The server may have been started with a speed that is not in the list.
     let mut speeds = SPEEDS.to_vec();
     if !speeds.contains(&now) {
         speeds.push(now);
@@ -49,7 +49,7 @@ pub fn SpeedList(props: &Props) -> Html {
     }
 }
 
-/// As people say it: `real time`, `5 times`, `0.1 times`.
+/// Formats a speed for display: `real time`, `5 times`, `0.1 times`.
 pub fn spoken(percent: u32) -> String {
     match percent {
         100 => "real time".to_owned(),

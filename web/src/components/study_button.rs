@@ -9,7 +9,7 @@ use crate::lab::{Answer, Ask};
 use crate::model::Action;
 use crate::study;
 
-/// `elapsed` is the moment on the stage.
+/// Renders the Experiments button. `elapsed` is the simulated time shown on the stage.
 pub fn study_button(asker: &Asker, elapsed: Span) -> Html {
     let asker = asker.clone();
     let onclick = move |_: MouseEvent| {

@@ -1,6 +1,6 @@
-//! The timeline: the controls of time, the clock, and the bar.
+//! The timeline: the playback controls, the clock, and the seek bar.
 //!
-//! Buttons stay focusable while they cannot be used, so that a keyboard finds them in one place.
+//! Disabled buttons stay focusable, so that the tab order does not change.
 
 use std::rc::Rc;
 
@@ -17,7 +17,7 @@ use crate::model::{FarEnd, Motion};
 use crate::moves::Move;
 use crate::watching::present;
 
-/// The steps: id, what it does, its sign as a path, where it leads.
+/// The step buttons: element ID, label, icon path, direction and event filter.
 const STEPS: [(&str, &str, &str, Direction, Filter); 2] = [
     ("previous-event", "Previous event (,)", "M10 3L5 8l5 5L5 8z", Direction::Back, Filter::Story),
     ("next-event", "Next event (.)", "M6 3l5 5l-5 5l5 -5z", Direction::Forward, Filter::Story),
@@ -54,7 +54,7 @@ pub fn Timeline(props: &Props) -> Html {
     let served = shown.as_deref().and_then(present);
     let is_past_of_served = served.is_none() && shown.as_ref().is_some_and(|it| it.live.is_some());
     let play = match (served.map(|served| served.clock), motion) {
-        // Its clock is one for all: what stops is the cluster itself.
+        // A served cluster has one shared clock, so this pauses the cluster itself.
         (Some(Clock::Running), _) => {
             control("play", "Pause the clock (space)", icon(PAUSE), false, Move::Play, on_move)
         }
@@ -105,7 +105,7 @@ pub fn Timeline(props: &Props) -> Html {
     }
 }
 
-/// What is shown of a served cluster that is not its present.
+/// The notice shown when a served cluster is viewed in the past or on a branch.
 fn past(is_away: bool, far_end: FarEnd) -> &'static str {
     match (is_away, far_end.is_away()) {
         (true, true) => "A run of your own.",
@@ -119,7 +119,7 @@ fn icon(path: &'static str) -> Html {
     html! { <svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d={path} /></svg> }
 }
 
-/// A sign in words.
+/// Renders text as a button's content, in place of an icon.
 fn words(text: &'static str) -> Html {
     html! { { text } }
 }
@@ -144,13 +144,14 @@ fn control(
     }
 }
 
-/// `kill 7001`; of a longer step, the verb or the command.
+/// Abbreviates a step: a short one such as `kill 7001` is kept, a longer one is cut to its verb or
+/// command.
 fn briefly(step: &str) -> &str {
     let mut words = step.split(' ').filter(|word| !word.ends_with('>') && *word != "CLUSTER");
     if step.len() <= "restart 7001".len() { step } else { words.next().unwrap_or(step) }
 }
 
-/// Time since the last fault, which is what one waits for; before any, since the start.
+/// Renders the time since the last fault, or since the start if there has been none.
 fn clock(shown: &Shown) -> Html {
     match &shown.since_fault {
         Some((fault, ago)) => html! {

@@ -1,9 +1,9 @@
-//! The bar of the timeline: a mark with words for each moment and recent command, and where the
-//! page is.
+//! The timeline's seek bar: a labelled mark for each key event and recent command, and a cursor at
+//! the shown time.
 //!
-//! Moments come in bursts: a quorum, a state that changes and an election lie milliseconds apart,
-//! after seconds of silence. So the bar keeps the order and the proportions of time only as far as
-//! the marks stay apart, and the cursor moves evenly between them.
+//! Key events come in bursts: a quorum, a state change and an election are milliseconds apart,
+//! after seconds of silence. So the bar keeps their order, but is proportional to time only as far
+//! as the marks stay apart; the cursor is interpolated linearly between marks.
 
 use std::rc::Rc;
 
@@ -16,10 +16,10 @@ use super::stage::{Font, use_size};
 use crate::lab::{Mark, Shown};
 use crate::moves::Move;
 
-/// Where the bar begins and ends, in percent of its width.
+/// The start and end of the bar, in percent of its width.
 const BEGIN: f64 = 1.5;
 const END: f64 = 98.5;
-/// How far marks stay apart if there is room, in pixels.
+/// The minimum distance between marks, in pixels, if there is room.
 const GAP: f64 = 84.0;
 const FONT: f64 = 12.0;
 
@@ -39,7 +39,7 @@ pub fn Track(props: &Props) -> Html {
     let cursor = places.cursor(shown, &marks);
     let labels = labels(&marks, &places.marks, cursor, width);
     let bar = use_node_ref();
-    // The bar is pressed, and then it follows the pointer, wherever that goes.
+    // After a press on the bar, seeking follows the pointer even outside the bar.
     let seek = {
         let (places, on_move, bar) = (places.clone(), props.on_move.clone(), bar.clone());
         move |event: &PointerEvent| {
@@ -56,7 +56,7 @@ pub fn Track(props: &Props) -> Html {
         let (seek, bar) = (seek.clone(), bar.clone());
         move |event: PointerEvent| {
             if let Some(bar) = bar.cast::<Element>() {
-                // A pointer that is gone already cannot be held.
+                // Capturing fails if the pointer is no longer active.
                 let _ = bar.set_pointer_capture(event.pointer_id());
             }
             seek(&event);
@@ -98,7 +98,8 @@ pub fn Track(props: &Props) -> Html {
     }
 }
 
-/// The moments and commands in their order, without those that would answer an open prediction.
+/// The marks of key events and commands in order, without those that would answer an open
+/// prediction.
 fn marks_of(shown: &Shown) -> Vec<&Mark> {
     let mut marks: Vec<&Mark> = shown.marks.iter().chain(&shown.commands).collect();
     marks.retain(|mark| shown.lesson.horizon.is_none_or(|horizon| mark.position < horizon));
@@ -154,7 +155,7 @@ fn moment(
     }
 }
 
-/// The class that colours a moment.
+/// The CSS class for the colour of a mark.
 pub fn tone(moment: Moment) -> &'static str {
     match moment {
         Moment::Step | Moment::Scheduled => "tone-plain",
@@ -170,7 +171,7 @@ pub fn tone(moment: Moment) -> &'static str {
     }
 }
 
-/// The keys of a slider: arrows step by events, pages by moments.
+/// The slider's key handler: arrow keys step by event, Page Up and Page Down by key event.
 fn on_key(on_move: &Callback<Move>) -> Callback<KeyboardEvent> {
     let on_move = on_move.clone();
     Callback::from(move |event: KeyboardEvent| {
@@ -186,12 +187,12 @@ fn on_key(on_move: &Callback<Move>) -> Callback<KeyboardEvent> {
     })
 }
 
-/// Where moments stand on the bar.
+/// The piecewise linear mapping between simulated time and position on the bar.
 #[derive(Clone)]
 struct Places {
-    /// The marks, in their order.
+    /// The position of each mark, in percent.
     marks: Vec<f64>,
-    /// Time and place of the beginning, the marks and the end, in order.
+    /// The (time, position) pairs of the start, the marks and the end, in order.
     knots: Vec<(u64, f64)>,
 }
 
@@ -207,7 +208,7 @@ impl Places {
         Places { marks, knots }
     }
 
-    /// Where the page is: on the mark of the event that is shown, or at its time.
+    /// The cursor's position: on the mark of the shown event, or else at the shown time.
     fn cursor(&self, shown: &Shown, marks: &[&Mark]) -> f64 {
         let position = shown.now.as_ref().map(|told| told.position);
         let mut marks = marks.iter().zip(&self.marks);
@@ -244,7 +245,7 @@ impl Places {
     }
 }
 
-/// Places for times in order: in proportion, but no closer than the gap.
+/// Maps sorted times to positions: proportionally, but at least `gap` apart where there is room.
 fn spread(times: &[u64], (begin, present): (u64, u64), gap: f64) -> Vec<f64> {
     let gap = gap.min((END - BEGIN) / times.len().max(1) as f64);
     let scale = (END - BEGIN) / present.saturating_sub(begin).max(1) as f64;

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::lab::Exchanged;
 
-/// `is_playing` marks the first step that is not done as the one on the stage.
+/// Renders a `lab` block. If `is_playing`, the first step that is not done is marked as playing.
 pub fn transcript(lab: &Lab, done: &[Exchanged], is_playing: bool) -> Html {
     let find = |exchange: &Exchange| done.iter().find(|done| done.line == exchange.line);
     let current = lab.exchanges.iter().position(|it| find(it).is_none()).filter(|_| is_playing);
@@ -35,7 +35,7 @@ pub fn transcript(lab: &Lab, done: &[Exchanged], is_playing: bool) -> Html {
     }
 }
 
-/// Printed lines, as a console shows them.
+/// Renders output lines as console text.
 pub fn output(lines: &[String]) -> Html {
     let Some(last) = lines.last() else { return Html::default() };
     let class = classes!("output", last.starts_with("(error)").then_some("error"));

@@ -1,4 +1,4 @@
-//! The switch between the two worlds: the page's own, and the cluster that the server runs.
+//! The switch between the two worlds: the in-browser simulation and the served cluster.
 
 use yew::prelude::*;
 

@@ -75,12 +75,12 @@ fn table(Comparison { change, sides: [was, changed] }: &Comparison) -> Html {
     }
 }
 
-/// A time, and what happens then on each side.
+/// A time, and the event text of each run at that time.
 type Pair<'a> = (Span, [&'a str; 2]);
 
-/// Both stories in the order of time. What is the same in both shares a row.
+/// Merges the events of both runs by time. An event that occurs in both shares a row.
 fn side_by_side<'a>(left: &'a [Told], right: &'a [Told]) -> Vec<Pair<'a>> {
-    /// Messages take a little more or less time by chance.
+    /// The tolerance for matching events, in ms; message latencies vary randomly.
     const SAME_MS: u64 = 10;
     let mut rows: Vec<Pair<'a>> =
         left.iter().map(|told| (told.elapsed, [&told.text, ""])).collect();

@@ -1,4 +1,5 @@
-//! The workers that do the jobs of one study. They end with the crew, in the midst of their work.
+//! The pool of web workers that runs the jobs of one study. Dropping it terminates them, even
+//! mid-job.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
@@ -23,23 +24,24 @@ pub struct Crew {
     study: Rc<RefCell<dyn Study>>,
     hands: Vec<Hand>,
     waiting: VecDeque<Job>,
-    /// How many jobs were given to workers, and how many outcomes the study has taken.
+    /// The number of jobs dispatched to workers. `taken` counts the outcomes delivered to the
+    /// study.
     given: usize,
     taken: usize,
-    /// Outcomes that came before their turn, by the number of their job.
+    /// Outcomes that arrived out of order, by job number.
     early: BTreeMap<usize, Outcome>,
     on_end: Callback<Result<(), String>>,
 }
 
 struct Hand {
     worker: Worker,
-    /// The number of the job that it does.
+    /// The number of the running job; `None` if the worker is idle.
     job: Option<usize>,
     _listeners: [EventListener; 2],
 }
 
 impl Crew {
-    /// Sets to work; `on_end` hears that the study is complete, or why it cannot be.
+    /// Starts the study. `on_end` is called when it completes or fails.
     pub fn start(
         study: Rc<RefCell<dyn Study>>,
         on_end: Callback<Result<(), String>>,
@@ -72,7 +74,7 @@ impl Crew {
         if self.waiting.is_empty() && self.taken == self.given {
             self.waiting = self.study.borrow_mut().round().into();
         }
-        // One processor is left for the page.
+        // Leave one core for the UI.
         let processors = window().navigator().hardware_concurrency() as usize;
         let wanted = processors.saturating_sub(1).clamp(1, WORKERS_MAX).min(self.waiting.len());
         for place in self.hands.len()..wanted {

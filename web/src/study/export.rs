@@ -1,4 +1,4 @@
-//! The tab Export: the run, its cluster and its pictures as files.
+//! The Export tab: saves the run, its cluster and its drawings as files.
 
 use gloo::utils::document;
 use hashslot_core::study::export::Format;

@@ -1,4 +1,4 @@
-//! What a person fills in before a study. The fields are read when it begins.
+//! The input forms of the studies. The fields are read on submit.
 
 use std::str::FromStr;
 
@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use super::work::Work;
 
-/// The settings that matter most in a failure. One may type any other.
+/// The suggested settings: those that matter most in a failure. Any other can be typed.
 pub const SETTINGS: [&str; 6] = [
     "cluster-node-timeout",
     "cluster-require-full-coverage",
@@ -20,10 +20,10 @@ pub const SETTINGS: [&str; 6] = [
     "appendonly",
 ];
 
-/// A form that was sent. Its fields are known by their labels.
+/// A submitted form, whose fields are looked up by label.
 pub struct Filled(Element);
 
-/// Fields and a button. `read` makes the study of them.
+/// Renders a form with a submit button. `read` builds the study from the submitted fields.
 pub fn form<S: Study + 'static>(
     work: &Work<S>,
     fields: impl IntoIterator<Item = Html>,
@@ -47,7 +47,7 @@ pub fn field(label: &'static str, usual: &'static str) -> Html {
     suggesting(label, usual, &[])
 }
 
-/// A field that offers some texts.
+/// Renders a text field with a list of suggestions.
 pub fn suggesting(label: &'static str, usual: &'static str, offers: &[&'static str]) -> Html {
     let list = (!offers.is_empty()).then(|| format!("offers-{}", label.replace(' ', "-")));
     let size = offers.iter().fold(usual.len(), |most, offer| most.max(offer.len())) + 3;
@@ -63,7 +63,7 @@ pub fn suggesting(label: &'static str, usual: &'static str, offers: &[&'static s
     }
 }
 
-/// One of some values, each with its name; at first the first.
+/// Renders a drop-down of (value, label) pairs, with the first selected.
 pub fn choice(
     label: &'static str,
     all: impl IntoIterator<Item = (&'static str, &'static str)>,

@@ -1,11 +1,7 @@
-//! The sheet Study: the studies of the core (`hashslot_core::study`), a tab each.
+//! The Experiments dialog, with one tab for each study of the core.
 //!
-//! It is a Yew application of its own. It gets the run as text and never touches the lab. When it
-//! is closed, it keeps its results.
-//!
-//! - `sheet`: the tabs; `messages`, `compare`, `odds`, `search`, `sweep`, `export`: one each;
-//! - `work`: a study as a component sees it; `crew`: the workers that do its jobs;
-//! - `form`: what a person fills in; `picture`: a drawing as a file.
+//! It is a separate Yew application. It gets the run as text and never touches the lab. Its results
+//! are kept while it is closed.
 
 mod compare;
 mod crew;
@@ -35,7 +31,8 @@ thread_local! {
     static SHEET: RefCell<Option<AppHandle<StudySheet>>> = const { RefCell::new(None) };
 }
 
-/// Shows the sheet for a run, or with the reason why there is none. `on_show` seeks the stage.
+/// Opens the dialog for a run, or with the error that explains why there is none. `on_show` seeks
+/// the stage.
 pub fn open(run: Result<Run, String>, elapsed: Span, on_show: Callback<Span>) {
     let props = Props { run, elapsed, on_show };
     SHEET.with_borrow_mut(|sheet| {

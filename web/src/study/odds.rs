@@ -9,7 +9,7 @@ use super::sheet::OfRun;
 use super::work::use_work;
 use crate::files;
 
-/// Where the curves are, in a drawing of 420 by 270.
+/// The bounds of the plot area, in a 420 by 270 view box.
 const LEFT: f64 = 50.0;
 const WIDTH: f64 = 345.0;
 const BOTTOM: f64 = 225.0;
@@ -83,7 +83,7 @@ fn plot(report: &OddsReport) -> Html {
     }
 }
 
-/// A line with its interval, and its name at a height of the key.
+/// Draws a curve with its confidence band, and its legend entry at y coordinate `key`.
 fn curve(report: &OddsReport, share: fn(&Point) -> f64, (key, name): (u8, &str)) -> Html {
     let place = |point: &Point, share| format!("{:.1},{:.1} ", x(report, point.at_ms), y(share));
     let edge =

@@ -1,6 +1,7 @@
-//! A drawing of the page as a file, in SVG or PNG.
+//! Exports a drawing as an SVG or PNG file.
 //!
-//! A file has no style sheet. So each element of the copy gets what the browser computed for it.
+//! An exported file has no style sheet, so each element of the copy gets its computed style as
+//! attributes.
 
 use gloo::utils::{document, window};
 use hashslot_core::study::export::escape_lines;
@@ -30,11 +31,12 @@ const LOOKS: [&str; 15] = [
     "text-decoration",
     "visibility",
 ];
-/// A PNG has so many pixels for one of the page, unless browsers cannot paint so large a picture.
+/// The scale factor of an exported PNG; reduced if a side would exceed `PIXELS_MAX`, which browsers
+/// cannot paint.
 const SHARPNESS: f64 = 2.0;
 const PIXELS_MAX: f64 = 8_192.0;
 
-/// The buttons that save the drawing which a selector names.
+/// Renders the SVG and PNG buttons that save the drawing matched by `selector`.
 pub fn buttons(selector: &str, title: &str) -> Html {
     let words: Vec<&str> = title.split([' ', ',']).filter(|word| !word.is_empty()).collect();
     let button = |ending: &'static str| {
@@ -83,7 +85,7 @@ async fn save(selector: &str, file: &str) -> Result<(), JsValue> {
     files::download(file, &canvas.to_data_url()?)
 }
 
-/// The text of a drawing that looks the same without the page.
+/// Serializes a drawing as self-contained SVG, with its styles inlined.
 fn standalone(drawing: &Element) -> Result<String, JsValue> {
     let copy: Element = drawing.clone_node_with_deep(true)?.unchecked_into();
     let (parts, copies) = (drawing.query_selector_all("*")?, copy.query_selector_all("*")?);
@@ -106,7 +108,7 @@ fn standalone(drawing: &Element) -> Result<String, JsValue> {
     Ok(escape_lines(&XmlSerializer::new()?.serialize_to_string(&copy)?))
 }
 
-/// The colour that is seen behind a drawing.
+/// The background colour of the nearest opaque ancestor of a drawing; white if there is none.
 fn ground_of(drawing: &Element) -> String {
     let around = std::iter::successors(Some(drawing.clone()), |it| it.parent_element());
     let mut colours = around.filter_map(|it| {

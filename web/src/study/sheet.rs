@@ -1,4 +1,4 @@
-//! The sheet and its tabs. A tab that is left keeps what it has, and goes on with its work.
+//! The Experiments dialog and its tabs. A hidden tab keeps its state and keeps computing.
 
 use hashslot_core::study::Run;
 use hashslot_core::words::Span;
@@ -15,18 +15,19 @@ use super::work::trouble;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The run that the page shows, or why there is none.
+    /// The shown run, or the error that explains why there is none.
     pub run: Result<Run, String>,
     pub elapsed: Span,
-    /// Shows a moment on the stage. It is a new one each time that the sheet is asked for.
+    /// Seeks the stage to a time. Each request to open the dialog passes a new callback, which
+    /// reopens it.
     pub on_show: Callback<Span>,
 }
 
-/// What a tab about the run gets.
+/// The properties of a tab that studies the shown run.
 #[derive(Clone, Properties, PartialEq)]
 pub struct OfRun {
     pub run: Run,
-    /// The moment that the page shows.
+    /// The simulated time shown on the stage.
     pub elapsed: Span,
     pub on_show: Callback<Span>,
 }
@@ -41,7 +42,7 @@ pub fn StudySheet(props: &Props) -> Html {
         close(dialog);
         on_show.emit(at);
     });
-    // A link opens a run on the page, which lies behind the sheet.
+    // A link opens a run in the main UI, so close the dialog that covers it.
     let onclick = use_callback(dialog.clone(), |event: MouseEvent, dialog| {
         let target = event.target_dyn_into::<Element>();
         if target.is_some_and(|it| it.matches("a, .close") == Ok(true)) {

@@ -15,7 +15,7 @@ const FAULTS: [&str; 3] = [
     "$ pause 7001; $ run 3s; $ resume 7001",
 ];
 const BARS: usize = 40;
-/// The measures of a drawing that is 340 wide.
+/// The dimensions of a histogram, in a view box that is 340 wide.
 const LEFT: f64 = 10.0;
 const WIDTH: f64 = 320.0;
 const HEAD: usize = 44;
@@ -80,7 +80,7 @@ fn read(filled: &Filled) -> Result<Sweep, String> {
     )
 }
 
-/// The histograms of one quantity, on one axis.
+/// Renders the histograms of one quantity on a shared axis.
 fn tile(sweep: &Sweep, place: usize) -> Html {
     let (quantity, all, id) = (&QUANTITIES[place], sweep.series(), format!("histogram-{place}"));
     let greatest = Series::range(all, quantity).map_or(1.0, |(_, most)| most.ceil().max(1.0));

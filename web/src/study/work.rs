@@ -1,4 +1,4 @@
-//! A study as a component sees it: begun, shown while it grows, and stopped.
+//! The hook through which a component starts a study, shows its progress and stops it.
 
 use std::cell::{Ref, RefCell};
 use std::rc::Rc;
@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use super::crew::Crew;
 
-/// How often a study is drawn while it grows.
+/// The interval at which a running study is rendered again, in ms.
 const DRAWN_EVERY_MS: u32 = 250;
 
 #[derive(Clone, PartialEq)]
@@ -21,14 +21,14 @@ enum Phase {
     Failed(String),
 }
 
-/// The handle of a component; clones share the work.
+/// A component's handle to its study. Clones share it.
 pub struct Work<S> {
     study: UseStateHandle<Option<Rc<RefCell<S>>>>,
     phase: UseStateHandle<Phase>,
     crew: Rc<RefCell<Option<Rc<RefCell<Crew>>>>>,
 }
 
-/// No study yet. A study is given up when `about` changes.
+/// Hook: a study handle, initially idle. The study is cancelled when `about` changes.
 #[hook]
 pub fn use_work<S: Study + 'static, T: PartialEq + 'static>(about: T) -> Work<S> {
     let (study, phase, crew) =
@@ -46,7 +46,7 @@ pub fn use_work<S: Study + 'static, T: PartialEq + 'static>(about: T) -> Work<S>
 }
 
 impl<S: Study + 'static> Work<S> {
-    /// Begins a study in the place of the last one, or says why there is none.
+    /// Starts a study, replacing the previous one, or shows the error.
     pub fn begin(&self, study: Result<S, String>) {
         let study = match study {
             Ok(study) => Rc::new(RefCell::new(study)),
@@ -73,7 +73,7 @@ impl<S: Study + 'static> Work<S> {
         *self.phase == Phase::Complete
     }
 
-    /// How far it is, with the way to stop it; or what went wrong.
+    /// Renders the progress with a Stop button, or the error.
     pub fn status(&self) -> Html {
         let progress = self.study().map(|study| study.progress()).unwrap_or_default();
         let (word, class) = match &*self.phase {

@@ -1,21 +1,21 @@
-//! One belief: its mark, how stale it is, and what it says in words.
+//! One cell of the node views matrix: its icon, its staleness and its description.
 
 use hashslot_core::node::Opinion;
 use hashslot_core::view::{BeliefOf, Beliefs, RoleOnStage, Truth, spoken_ms};
 use hashslot_core::words::SlotRange;
 use yew::prelude::*;
 
-/// In so many steps the arc around a mark fills up to node-timeout.
+/// The number of steps in which the arc around an icon fills up; a full arc means node-timeout.
 pub const STALE_MAX: u8 = 8;
 
-/// What a cell of the matrix shows.
+/// The content of a matrix cell: the row node's view of the column node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cell {
-    /// A node and itself.
+    /// The diagonal: row and column are the same node.
     Own,
-    /// The row does not know the column.
+    /// The row node has no entry for the column node.
     Unknown,
-    /// The row's process is gone: it believes nothing.
+    /// The row node's process is stopped, so it has no view.
     Gone,
     Held {
         opinion: Opinion,
@@ -51,7 +51,7 @@ impl Cell {
         }
     }
 
-    /// The mark, as on the stage.
+    /// Renders the cell's icon, in the style of the stage.
     pub fn mark(self) -> Html {
         let Cell::Held { opinion, stale, is_outdated } = self else { return Html::default() };
         let arc = format!("{stale} {STALE_MAX}");
@@ -84,12 +84,12 @@ impl Cell {
     }
 }
 
-/// What one node believes of another; of two nodes that had one address, the one met last.
+/// The entry for `port` in a node's view. If two nodes had that address, the one met last.
 pub fn of(row: &Beliefs, port: u16) -> Option<&BeliefOf> {
     row.of.iter().rev().find(|belief| belief.port == port)
 }
 
-/// What a cell says: whose belief it is, of whom, and from when.
+/// Describes how node `by` sees node `port`, and when it last heard from it.
 pub fn words(rows: &[Beliefs], by: u16, port: u16) -> String {
     let Some(row) = rows.iter().find(|row| row.by == by) else {
         return format!("{by} does not exist at this moment.");
@@ -115,7 +115,8 @@ pub fn words(rows: &[Beliefs], by: u16, port: u16) -> String {
     format!("{by} thinks of {port}: {held}{judged}; last heard from {heard} ago.")
 }
 
-/// Where a belief is wrong: what the node itself holds.
+/// Describes the actual state of node `port` if the view of node `by` is outdated; otherwise
+/// `None`.
 pub fn correction(rows: &[Beliefs], by: u16, port: u16) -> Option<String> {
     let find = |by: u16| rows.iter().find(|row| row.by == by);
     of(find(by)?, port).filter(|belief| belief.is_outdated && by != port)?;
@@ -123,7 +124,7 @@ pub fn correction(rows: &[Beliefs], by: u16, port: u16) -> Option<String> {
     Some(format!("That is outdated: {port} itself is {}.", held(own)))
 }
 
-/// `master, epoch 2, slots 5461-10922`
+/// Formats role, epoch and slots, e.g. `master, epoch 2, slots 5461-10922`.
 fn held(belief: &BeliefOf) -> String {
     let role = match belief.opinion.role {
         RoleOnStage::Master => "master".to_owned(),
@@ -134,7 +135,7 @@ fn held(belief: &BeliefOf) -> String {
     format!("{role}, epoch {}, {}", belief.opinion.config_epoch, slots(&belief.slots))
 }
 
-/// How many runs are named before the rest is counted.
+/// The maximum number of slot ranges listed; the rest are only counted.
 const RUNS_MAX: usize = 3;
 
 fn slots(ranges: &[SlotRange]) -> String {
@@ -153,7 +154,7 @@ mod tests {
     use super::*;
     use crate::lab::{Answer, Ask, Lab, Request};
 
-    /// What the nodes believe after some lines.
+    /// Runs script lines and returns every node's view.
     fn rows(lines: &[&str]) -> Vec<Beliefs> {
         let mut lab = Lab::default();
         let mut ask = |ask: Ask| lab.handle(Request { id: 1, ask }).remove(0).answer;

@@ -1,6 +1,7 @@
-//! Beliefs: what each node holds of each other one, as a matrix. The row thinks of the column.
+//! The "Node views" tab: a matrix in which each row is one node's view of the other nodes.
 //!
-//! A row is drawn again only when one of its marks changes, so that a hundred nodes can be watched.
+//! A row is rendered again only when one of its cells changes, so the matrix scales to a hundred
+//! nodes.
 
 use std::rc::Rc;
 
@@ -17,7 +18,7 @@ use super::moves::moved;
 use crate::asker::{use_answer, use_asker};
 use crate::lab::{Answer, Ask, Shown};
 
-/// Above this many nodes the cells are small, and the heads of columns stand upright.
+/// Above this many nodes, cells are small and column headers are vertical.
 const ROOMY_MAX: usize = 7;
 
 #[derive(Properties, PartialEq)]
@@ -53,7 +54,7 @@ pub fn BeliefsTab(props: &Props) -> Html {
     }
 }
 
-/// The row at which a lesson points.
+/// The matrix row that a `look` target highlights, if any.
 fn row_of(sight: &Sight) -> Option<u16> {
     match sight {
         Sight::Beliefs(port) => Some(port.number()),
@@ -129,7 +130,7 @@ struct RowProps {
 #[component]
 fn Row(props: &RowProps) -> Html {
     let by = props.by;
-    // One listener for the row: the cell is known by its id.
+    // One listener per row; the element ID identifies the cell.
     let pick = {
         let on_pick = props.on_pick.clone();
         move |target: Option<web_sys::EventTarget>| {
@@ -164,7 +165,7 @@ fn Row(props: &RowProps) -> Html {
     }
 }
 
-/// What a screen reader says of a cell; the whole belief stands below the matrix.
+/// The `aria-label` of a cell. The full description is below the matrix.
 fn label(cell: Cell, by: u16, port: u16) -> String {
     match cell {
         Cell::Own => format!("{by} itself"),
@@ -181,7 +182,7 @@ fn cell_id((by, port): (u16, u16)) -> String {
     format!("belief-{by}-{port}")
 }
 
-/// The cell in which something happened.
+/// The (row, column) ports of the cell that contains an event target.
 fn cell_at(target: Option<web_sys::EventTarget>) -> Option<(u16, u16)> {
     let element: Element = target?.dyn_into().ok()?;
     let cell = element.closest("td[id]").ok()??.id();
@@ -192,7 +193,7 @@ fn cell_at(target: Option<web_sys::EventTarget>) -> Option<(u16, u16)> {
 fn focus(cell: (u16, u16)) {
     let found = document().get_element_by_id(&cell_id(cell));
     if let Some(element) = found.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
-        // A cell that is gone needs no focus.
+        // Ignore the error: a removed cell needs no focus.
         let _ = element.focus();
     }
 }
@@ -203,7 +204,7 @@ struct ChosenProps {
     at: (u16, u16),
 }
 
-/// The chosen cell in words, and the question behind it.
+/// The description of the selected cell, with its "Why" button.
 #[component]
 fn Chosen(props: &ChosenProps) -> Html {
     let asker = use_asker();

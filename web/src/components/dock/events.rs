@@ -1,5 +1,5 @@
-//! Events: what happened, a sentence each, filtered by kind, by node and by words. The one that is
-//! shown stands out and stays in view; a click goes to another.
+//! The Events tab: one sentence per event, filtered by kind, node and text. The shown event is
+//! highlighted and kept in view; a click seeks to another.
 
 use std::rc::Rc;
 
@@ -18,7 +18,7 @@ pub struct Props {
     pub shown: Rc<Shown>,
 }
 
-/// What is wanted.
+/// The filter settings of the event list.
 #[derive(Clone, Default, PartialEq)]
 struct Wanted {
     kinds: EventKinds,
@@ -60,7 +60,7 @@ pub fn EventsTab(props: &Props) -> Html {
     }
 }
 
-/// Keeps the shown event in view.
+/// Hook: scrolls the shown event into view.
 #[hook]
 fn use_in_view(list: &NodeRef, deps: (Option<usize>, usize)) {
     let list = list.clone();

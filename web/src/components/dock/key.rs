@@ -1,5 +1,5 @@
-//! From a key to its slot, by hand: the hash tag, CRC16 byte by byte and bit by bit, modulo 16,384,
-//! and who owns that slot.
+//! The key-to-slot calculator: the hash tag, CRC16 byte by byte and bit by bit, modulo 16,384, and
+//! the slot's owner.
 
 use std::rc::Rc;
 
@@ -12,7 +12,7 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub ring: Rc<Vec<Arc>>,
-    /// The slot of what was typed; nothing if nothing was.
+    /// Called with the slot of the typed key; `None` if the field is empty.
     pub on_slot: Callback<Option<Slot>>,
 }
 
@@ -42,7 +42,7 @@ pub fn KeyField(props: &Props) -> Html {
     }
 }
 
-/// The bytes of a key as one types it: in quotes it is read as redis-cli does.
+/// Converts typed text to key bytes. Quoted text is unescaped as in redis-cli.
 fn key_of(text: &str) -> Vec<u8> {
     let is_quoted = text.starts_with(['"', '\'']) && text.len() > 1;
     match split_args(text).ok().filter(|args| is_quoted && args.len() == 1) {
@@ -57,7 +57,7 @@ struct WayProps {
     ring: Rc<Vec<Arc>>,
 }
 
-/// All steps of the way.
+/// Shows each step of computing a key's slot.
 #[component]
 fn Way(props: &WayProps) -> Html {
     let way = hashing(&props.key_bytes);
@@ -88,7 +88,7 @@ fn Way(props: &WayProps) -> Html {
     }
 }
 
-/// So many bytes are shown one by one.
+/// The maximum number of bytes listed individually.
 const BYTES_MAX: usize = 64;
 
 fn by_bytes(way: &Hashing) -> Html {
@@ -145,7 +145,7 @@ fn by_bits(register: u16, byte: u8) -> Html {
     html! { <table class="bits"><tbody>{ for (0..steps.len()).map(row) }</tbody></table> }
 }
 
-/// A byte as a sign, if it is one.
+/// Formats a byte as its ASCII character, or as a dot if it is not printable.
 fn shown(byte: u8) -> String {
     match byte {
         b' ' => "space".to_owned(),

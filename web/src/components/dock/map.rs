@@ -1,7 +1,7 @@
-//! The picture of all slots: 128 rows of 128 cells.
+//! The SVG drawing of the slot map: 128 rows of 128 cells.
 //!
-//! It is drawn as shapes rather than as pixels: one for each owner, so that the style sheet gives
-//! the hues in light and dark, and it stays sharp at any size.
+//! Each owner is one vector path rather than pixels, so the style sheet sets the colours for both
+//! themes and the map stays sharp at any size.
 
 use std::collections::BTreeMap;
 
@@ -11,17 +11,17 @@ use yew::prelude::*;
 
 use super::hue;
 
-/// So many cells stand in a row.
+/// The number of cells per row and per column.
 pub const SIDE: u16 = 128;
 
-/// What the picture shows.
+/// The inputs of the slot map drawing.
 pub struct Picture<'a> {
     pub ring: &'a [Arc],
     pub keys: &'a [(Slot, u64)],
-    /// The owners whose process is gone.
+    /// The ports of the owners whose process is stopped.
     pub gone: &'a [u16],
     pub masters: u16,
-    /// The slot that is pointed at, and the one of the key that was typed.
+    /// The slot under the pointer. `ringed` is the slot of the typed key.
     pub pointed: Option<u16>,
     pub ringed: Option<u16>,
 }
@@ -62,7 +62,7 @@ impl Picture<'_> {
     }
 }
 
-/// The cell at a place of the picture, given as parts of its width and height.
+/// The slot at a position given as fractions of the map's width and height; `None` outside the map.
 pub fn slot_at(across: f64, down: f64) -> Option<u16> {
     let cell = |part: f64| (part * f64::from(SIDE)).floor();
     let (column, row) = (cell(across), cell(down));
@@ -70,7 +70,7 @@ pub fn slot_at(across: f64, down: f64) -> Option<u16> {
     (is_inside(column) && is_inside(row)).then(|| row as u16 * SIDE + column as u16)
 }
 
-/// The shape of a run of slots: part of a row, whole rows, part of a row.
+/// The SVG path of a slot range: a partial row, whole rows, and a partial row.
 fn outline(slots: SlotRange) -> String {
     let (first, last) = (slots.first.number(), slots.last.number());
     let (top, bottom) = (first / SIDE, last / SIDE);

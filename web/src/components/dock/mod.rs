@@ -1,12 +1,8 @@
-//! The dock: what the stage does not show, one tab at a time.
+//! The dock: a tabbed panel for the details that the stage does not show.
 //!
-//! It is closed at first: then only its tabs are there, over a corner of the stage; on a phone they
-//! stand above the lesson, which is one of them. Each tab asks the lab for what it draws, at the
-//! moment that is shown, and only while it is open.
-//!
-//! - `tabs`: the strip; `events`, `why`, `writes`: lists;
-//! - `beliefs`: the matrix, with `belief` for what a cell says and `moves` for its keys;
-//! - `slots`: the map, with `map` for its picture and `key` for the way from a key to its slot.
+//! It starts closed, with only its tabs over a corner of the stage; on a phone the tabs are above
+//! the lesson, which is one of them. Each tab requests its data for the shown time, and only while
+//! it is open.
 
 mod belief;
 mod beliefs;
@@ -37,11 +33,11 @@ use writes::WritesTab;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The tab that is open, if any is.
+    /// The open tab; `None` if the dock is closed.
     pub tab: Option<Tab>,
     pub shown: Option<Rc<Shown>>,
     pub why: Option<Rc<Vec<Reason>>>,
-    /// How many masters the cluster began with: so many hues there are.
+    /// The cluster's initial number of masters, which is the number of shard colours.
     pub masters: u16,
     pub ringed: Rc<Vec<Sight>>,
 }
@@ -73,11 +69,11 @@ pub fn Dock(props: &Props) -> Html {
     }
 }
 
-/// What an answer about the moment that is shown depends on.
+/// Identifies the shown state; a tab requests its data again when this changes.
 pub type Moment = (Span, Option<usize>, Span, usize, Option<u16>);
 
 pub fn moment(shown: &Shown) -> Moment {
-    // What goes on by itself is asked about now and then, and not ten times a second.
+    // A running served cluster is polled periodically, not ten times a second.
     if let Some(served) = present(shown) {
         let step = REFRESH_MICROS * u64::from(served.speed_percent.max(1)) / 100;
         let elapsed = Span::from_micros(shown.elapsed.micros() / step * step);
@@ -88,10 +84,10 @@ pub fn moment(shown: &Shown) -> Moment {
     (shown.elapsed, position, shown.present, branch, shown.stage.seen_by)
 }
 
-/// How often a tab looks at a present that goes on by itself.
+/// The interval at which a tab polls a running served cluster, in microseconds.
 const REFRESH_MICROS: u64 = 500_000;
 
-/// The class that gives the hue of a node's shard.
+/// The CSS class for the colour of a node's shard.
 pub fn hue(port: u16, masters: u16) -> String {
     use hashslot_core::lesson::Stage;
     let shard = port.saturating_sub(Stage::FIRST_PORT) % masters.max(1);

@@ -1,7 +1,7 @@
-//! How the keys move among the cells of a table.
+//! Keyboard navigation in a grid.
 
-/// The cell to which a key leads from `at`, among so many rows and columns; nothing if the key
-/// means something else. At an edge it stays where it is.
+/// Returns the cell that `key` moves to from `at`, clamped to the grid; `None` if it is not a
+/// navigation key.
 pub fn moved(
     at: (usize, usize),
     (rows, columns): (usize, usize),

@@ -1,5 +1,5 @@
-//! Slots: the map of all 16,384, who owns them and who thinks otherwise; and the way from a key to
-//! its slot.
+//! The Slots tab: the map of all 16,384 slots, their owners, the nodes that disagree, and the
+//! key-to-slot calculator.
 
 use std::rc::Rc;
 
@@ -71,7 +71,7 @@ struct MapProps {
     label: String,
 }
 
-/// The picture, as something to point at with the mouse, a finger, or the keys.
+/// The interactive slot map: a slot is selected by mouse, touch or keyboard.
 #[component]
 fn Map(props: &MapProps) -> Html {
     let node = use_node_ref();
@@ -107,7 +107,7 @@ fn Map(props: &MapProps) -> Html {
     }
 }
 
-/// What a cell is.
+/// Describes a slot: its owner, key count, migration state and the nodes that disagree.
 fn named(number: u16, map: &SlotMap) -> String {
     let Some(slot) = Slot::new(u64::from(number)) else { return String::new() };
     let owner = match owner_in(&map.ring, slot) {
@@ -137,7 +137,7 @@ fn named(number: u16, map: &SlotMap) -> String {
     format!("Slot {number}: {owner}, {keys}{others}.")
 }
 
-/// What a node does with a slot that it has open.
+/// Describes the migrating or importing state of an open slot.
 fn way(open: Open<Option<u16>>) -> String {
     let port = |port: Option<u16>| port.map_or("a node that is gone".to_owned(), |p| p.to_string());
     match open {
@@ -146,7 +146,7 @@ fn way(open: Open<Option<u16>>) -> String {
     }
 }
 
-/// How much of the map is told to those who cannot see it.
+/// The `aria-label` of the map.
 fn described(map: &SlotMap) -> String {
     let keys: u64 = map.keys.iter().map(|&(_, count)| count).sum();
     let runs = map.ring.len();
@@ -158,7 +158,7 @@ fn described(map: &SlotMap) -> String {
     )
 }
 
-/// Owners with their runs, and who thinks otherwise, as a text.
+/// Renders the owners with their slot ranges, the open slots and the nodes that disagree.
 fn legend(map: &SlotMap, gone: &[u16], masters: u16) -> Html {
     let mut owners: Vec<Option<u16>> = map.ring.iter().map(|arc| arc.owner).collect();
     owners.sort();
@@ -222,10 +222,10 @@ fn size(arc: &Arc) -> u32 {
     u32::from(arc.slots.last.number() - arc.slots.first.number()) + 1
 }
 
-/// How many open slots are named before the rest is counted.
+/// The maximum number of open slots listed; the rest are only counted.
 const OPEN_MAX: usize = 12;
 
-/// How many runs are named before the rest is counted.
+/// The maximum number of slot ranges listed; the rest are only counted.
 const RUNS_MAX: usize = 4;
 
 fn runs(arcs: &[&Arc]) -> String {

@@ -1,5 +1,5 @@
-//! The strip of tabs. It stays when the dock is closed, so that every tab is one click away; on a
-//! phone the lesson is the first of them.
+//! The dock's tab strip. It stays visible when the dock is closed, so that every tab is one click
+//! away; on a phone the lesson is the first tab.
 
 use gloo::utils::document;
 use wasm_bindgen::JsCast;
@@ -9,7 +9,7 @@ use yew::prelude::*;
 use crate::asker::use_asker;
 use crate::model::{Action, Tab};
 
-/// The tabs in their order; nothing is the lesson, which is no tab where it has a place of its own.
+/// The tabs in order. `None` is the lesson, which is a tab only on narrow screens.
 const TABS: [(Option<Tab>, &str); 6] = [
     (None, "Lesson"),
     (Some(Tab::Events), "Events"),
@@ -22,7 +22,7 @@ const TABS: [(Option<Tab>, &str); 6] = [
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub open: Option<Tab>,
-    /// What the column beside the stage is called where it is a tab.
+    /// The tab label of the column beside the stage, on narrow screens.
     pub column: &'static str,
 }
 
@@ -82,7 +82,7 @@ fn One(props: &OneProps) -> Html {
     let asker = use_asker();
     let tab = props.tab;
     let is_selected = props.open == tab;
-    // Without a tab that is open, the first one is where the strip is entered.
+    // If no tab is open, the first one is the strip's tab stop.
     let is_entry = is_selected || props.open.is_none() && tab == Some(Tab::Events);
     let on_click = move |_: MouseEvent| asker.tell(Action::OpenTab(tab));
     html! {
@@ -93,12 +93,12 @@ fn One(props: &OneProps) -> Html {
     }
 }
 
-/// The id of a tab's button.
+/// The element ID of a tab's button.
 pub fn id_of(tab: Option<Tab>) -> String {
     tab.map_or("tab-lesson".to_owned(), |tab| format!("tab-{tab:?}").to_ascii_lowercase())
 }
 
-/// The tab to which a key leads. The lesson is only reached where its button can be seen.
+/// Returns the tab that `key` moves to. The lesson tab is skipped unless its button is visible.
 fn next_tab(from: Option<usize>, key: &str, is_open: bool) -> Option<Option<Tab>> {
     let first = usize::from(!is_open || !is_seen(None));
     let (from, last) = (from?, TABS.len() - 1);
@@ -133,7 +133,7 @@ fn focus_id(id: &str) {
     if let Some(element) =
         document().get_element_by_id(id).and_then(|it| it.dyn_into::<HtmlElement>().ok())
     {
-        // A button that is gone needs no focus.
+        // Ignore the error: a removed button needs no focus.
         let _ = element.focus();
     }
 }

@@ -1,5 +1,5 @@
-//! Why? The chain of causes behind an event: the effect first, "because" downwards; or as a story,
-//! the oldest first. A line that is chosen shows its moment and rings who took part.
+//! The Why tab: the causal chain of an event, with either the effect or the oldest cause first.
+//! Selecting a line seeks to its event and highlights the nodes involved.
 
 use std::rc::Rc;
 
@@ -16,7 +16,7 @@ use crate::model::Action;
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub shown: Rc<Shown>,
-    /// The last answer; nothing if nobody has asked.
+    /// The causal chain that was requested last; `None` before the first request.
     pub reasons: Option<Rc<Vec<Reason>>>,
 }
 
@@ -61,7 +61,7 @@ pub fn Why(props: &Props) -> Html {
     }
 }
 
-/// The other questions that can be asked: of the event that is shown, and of each node.
+/// Renders the buttons that request the causes of the shown event and of each node's state.
 fn askers(shown: &Shown, position: Option<usize>, asker: &Asker) -> Html {
     let ask = |ask: Ask| {
         let asker = asker.clone();
@@ -138,7 +138,7 @@ fn told_button(told: &Told, lead: &'static str, shown: Option<usize>, asker: &As
     }
 }
 
-/// What was part of the reason as well: one event as it is, several folded.
+/// Renders the contributing causes: a single event inline, several in a collapsed list.
 fn beside(also: &[Told], shown: Option<usize>, asker: &Asker) -> Html {
     match also {
         [] => Html::default(),
@@ -155,13 +155,13 @@ fn beside(also: &[Told], shown: Option<usize>, asker: &Asker) -> Html {
     }
 }
 
-/// Who is to be ringed: the node of the event, and who sent the news.
+/// The nodes to highlight for an event: the node where it happened, and the sender.
 fn sights(told: &Told) -> Vec<Sight> {
     let names = [Some(&told.node), told.from.as_ref()];
     names.into_iter().flatten().filter_map(|name| Port::parse(name)).map(Sight::Node).collect()
 }
 
-/// Parallel causes in one line: `2 votes: 7000, 7002`.
+/// Summarizes parallel causes in one line, e.g. `2 votes: 7000, 7002`.
 fn folded(many: &[Told]) -> String {
     let kinds = [("vote-received", "vote", "peer"), ("vote-refused", "refusal", "node")];
     let rest = ("", "more reason", "node");

@@ -1,5 +1,4 @@
-//! Writes: where did my write go? What was acknowledged, who has it, how far the replicas are, and
-//! what was lost.
+//! The Data tab: acknowledged and lost writes, the nodes that hold each key, and replica lag.
 
 use std::rc::Rc;
 
@@ -35,7 +34,7 @@ pub fn WritesTab(props: &Props) -> Html {
     }
 }
 
-/// The learner's own writes, newest first.
+/// Renders the learner's own writes, newest first.
 fn own(writes: &Writes, asker: &Asker) -> Html {
     let is_nothing = writes.own.is_empty() && !writes.is_loaded && writes.key_count == 0;
     let row = |write: &OwnWrite| {
@@ -73,7 +72,7 @@ fn own(writes: &Writes, asker: &Asker) -> Html {
     }
 }
 
-/// What became of a write: a class, and a sentence.
+/// The CSS class and the description of a write's outcome.
 fn fate(fate: &Fate) -> (&'static str, String) {
     match fate {
         Fate::Open => ("open", "No answer yet.".to_owned()),
@@ -111,7 +110,7 @@ fn list(ports: &[u16]) -> String {
     ports.iter().map(u16::to_string).collect::<Vec<_>>().join(", ")
 }
 
-/// What the workload was promised, and what of that was lost.
+/// Renders the workload's count of acknowledged writes and lists the lost ones.
 fn workload(writes: &Writes, asker: &Asker) -> Html {
     if !writes.is_loaded {
         return Html::default();
@@ -141,7 +140,7 @@ fn workload(writes: &Writes, asker: &Asker) -> Html {
     }
 }
 
-/// How far each replica is behind its master.
+/// Renders the replication offset of each node and the lag of each replica.
 fn streams(streams: &[Stream]) -> Html {
     let follower = |stream: &Stream, follower: &Follower| {
         let lag = stream.offset.saturating_sub(follower.offset);
@@ -194,7 +193,7 @@ fn streams(streams: &[Stream]) -> Html {
     }
 }
 
-/// Type, encoding and time to live, as TYPE, OBJECT ENCODING and TTL say them.
+/// Formats a key's type, encoding and time to live, as reported by TYPE, OBJECT ENCODING and TTL.
 fn described(nature: &Nature) -> String {
     let Nature { type_name, encoding, left } = nature;
     let form = if type_name == encoding { String::new() } else { format!(", {encoding}") };
@@ -202,7 +201,7 @@ fn described(nature: &Nature) -> String {
     format!("{type_name}{form}{left}")
 }
 
-/// Who has which key with which value.
+/// Renders each key with its value on every node that holds it.
 fn keys(writes: &Writes) -> Html {
     let row = |copies: &Copies| {
         let owners = copies.held.iter().find(|(port, _)| Some(*port) == copies.owner);

@@ -12,7 +12,7 @@ use super::layout::Layout;
 use super::plane::{Area, Place, px};
 use super::text::Font;
 
-/// A run is at least this wide, so that a single slot can be seen.
+/// The minimum width of a slot range, in pixels, so that a single slot is visible.
 const RUN_MIN: f64 = 4.0;
 const FUNNELS_MAX: usize = 24;
 const PINS_MAX: usize = 3;
@@ -22,7 +22,7 @@ pub fn bar(sources: &Sources, layout: &Layout) -> Html {
     let has_funnels = layout.is_one_band && ring.len() <= FUNNELS_MAX;
     let width = |arc: &&Arc| arc.slots.last.number() - arc.slots.first.number();
     let mut arcs: Vec<&Arc> = ring.iter().collect();
-    // Narrow runs are drawn last, on top of their neighbours.
+    // Narrow ranges are drawn last, on top of their neighbours.
     arcs.sort_by_key(|arc| std::cmp::Reverse(width(arc)));
     let runs = arcs.into_iter().map(|arc| run(sources, layout, arc, has_funnels));
     html! { <g class="slots" aria-hidden="true">{ for runs }</g> }

@@ -16,11 +16,11 @@ use yew::prelude::*;
 use super::flights::{SPRITES_MAX, Sprite};
 use super::plane::Size;
 
-/// What moves; clones share it. The stage adds, the canvas paints.
+/// The animation state, shared by clones. The stage adds sprites and the canvas paints them.
 #[derive(Clone, Default)]
 pub struct Sky(Rc<Scene>);
 
-/// What is called with the time of a frame.
+/// A `requestAnimationFrame` callback.
 type OnFrame = Closure<dyn FnMut(f64)>;
 
 #[derive(Default)]
@@ -40,12 +40,12 @@ impl PartialEq for Sky {
 }
 
 impl Sky {
-    /// The time of the frames.
+    /// The current time on the clock of animation frames (`performance.now()`), in ms.
     pub fn now_ms() -> f64 {
         window().performance().map_or(0.0, |performance| performance.now())
     }
 
-    /// Sets these moving as well; of too many the oldest are left out.
+    /// Adds sprites to the animation, dropping the oldest beyond `SPRITES_MAX`.
     pub fn add(&self, sprites: Vec<Sprite>) {
         if sprites.is_empty() {
             return;
@@ -59,7 +59,7 @@ impl Sky {
         self.0.ask_for_frame();
     }
 
-    /// Nothing moves any more.
+    /// Removes all sprites.
     pub fn clear(&self) {
         self.0.sprites.borrow_mut().clear();
         self.0.ask_for_frame();

@@ -1,5 +1,5 @@
-//! The card of a node. Its frame and header show the truth about the process; its rows come from
-//! the layers. Seen by one node, the other cards show only what that node believes.
+//! The card of a node. Its frame and header show the actual state of the process; its rows come
+//! from the layers. When the stage shows one node's view, the other cards show only that view.
 
 use hashslot_core::node::Opinion;
 use hashslot_core::view::{NodeOnStage, RoleOnStage, Truth};
@@ -14,16 +14,16 @@ use super::plane::{Area, Place, px};
 use super::rows::{self, Row};
 use super::text::Font;
 
-/// All that a card draws. Equal cards are not rendered again.
+/// The data needed to draw a card. An unchanged card is not rendered again.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Card {
     pub port: u16,
     pub area: Area,
     pub hue: Option<u16>,
     pub role: RoleOnStage,
-    /// `None` if the stage shows the beliefs of another node.
+    /// The actual process state; `None` if the stage shows another node's view.
     pub truth: Option<Truth>,
-    /// What the lesson calls it; `server` if it has nothing to do with any other.
+    /// The lesson's name for the node; `server` for a standalone node without one.
     pub name: Option<String>,
     /// The right part of the header, and a shorter wording.
     pub note: [String; 2],
@@ -31,9 +31,9 @@ pub struct Card {
     /// The nodes that flag it PFAIL or SDOWN, and those that flag it FAIL or ODOWN.
     pub flagged_by: [Vec<u16>; 2],
     pub is_marked: bool,
-    /// Whether it is a tile or a cell, which has no header.
+    /// Whether the node is drawn as a tile or a cell, without a header.
     pub is_tile: bool,
-    /// All of it as text, with the rows that have no room.
+    /// The card's `aria-label`, which includes the rows that do not fit.
     pub description: String,
 }
 
@@ -102,7 +102,7 @@ impl Card {
         }
     }
 
-    /// The card with its top left corner at the origin.
+    /// Renders the card with its top left corner at the origin.
     pub fn body(&self, metrics: Metrics) -> Html {
         let whole = Area::at(0.0, 0.0, self.area.width(), self.area.height());
         if self.is_tile {
@@ -187,7 +187,7 @@ fn note(sources: &Sources, node: &NodeOnStage, truth: Option<Truth>) -> [String;
 pub struct Props {
     pub card: Card,
     pub metrics: Metrics,
-    /// Whether Tab reaches it. The arrow keys reach every node.
+    /// Whether this node is the stage's tab stop. The arrow keys reach every node.
     pub is_tab_stop: bool,
     pub on_open: Callback<u16>,
 }

@@ -1,4 +1,4 @@
-//! Shards as columns: which node stands where, and in which colour.
+//! Arranges shards as columns, and assigns each node its position and colour.
 
 use hashslot_core::lesson::Stage as Founding;
 use hashslot_core::view::{NodeOnStage, RoleOnStage};
@@ -14,7 +14,7 @@ const UNWRAPPED_MAX: usize = 4;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Seat {
     pub port: u16,
-    /// `None` for a Sentinel, and for a new node of a cluster until it owns slots.
+    /// The shard colour; `None` for a Sentinel, and for a new cluster node until it owns slots.
     pub hue: Option<u16>,
 }
 
@@ -35,7 +35,7 @@ impl Columns {
         let mut nodes: Vec<(u16, bool, bool, u16)> = (stage.nodes.iter())
             .map(|it| (shard_of(it), !owns(it.port), it.role != RoleOnStage::Master, it.port))
             .collect();
-        // A stopped master that was replaced stands below its successor.
+        // A stopped master that was replaced is placed below its successor.
         nodes.sort_by_key(|&(shard, owns_none, is_replica, port)| {
             (shard, owns_none, is_replica, stage.ring.is_empty() && is_replaced(shown, port), port)
         });

@@ -1,4 +1,4 @@
-//! What the stage hides while a prediction is open, because it would be the answer.
+//! Hides the parts of the stage that would give away the answer to an open prediction.
 
 use hashslot_core::lesson::Predict;
 use hashslot_core::node::spec_of;
@@ -8,7 +8,7 @@ use hashslot_core::world::step::{ClientName, Step};
 
 use crate::lab::Shown;
 
-/// What an open prediction hides. Lost writes are always hidden.
+/// The information to hide while a prediction is open. Lost writes are always hidden.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Cover {
     /// The nodes whose keys are hidden: the one that will answer, and its replicas.
@@ -30,7 +30,8 @@ impl Cover {
     }
 }
 
-/// The nodes and keys that a step reads; `None` if it writes, or asks a node of another shard.
+/// The nodes and keys that a step reads; `None` if it writes, or is sent to a node of another
+/// shard.
 fn read(step: &Step, shown: &Shown) -> Option<(Vec<u16>, Vec<String>)> {
     let Step::Command { client, args, .. } = step else { return None };
     let spec = spec_of(args).filter(|spec| !spec.is_write())?;

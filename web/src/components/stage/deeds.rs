@@ -1,8 +1,8 @@
-//! What can be done with a node, or with the link between two: the items of the menus.
+//! The items of the context menus of nodes and links.
 //!
-//! An item is a line of the grammar, a question, or another menu. Only what makes sense for the
-//! truth about a process is offered; on a stage that is what one node believes, the truth is not
-//! known, and all is offered: the lab refuses what cannot be done, and says why.
+//! An item runs a script line, sends a query, or opens another menu. Only the actions that apply to
+//! a process's actual state are offered. When the stage shows one node's view, that state is hidden
+//! and all actions are offered; the lab rejects an impossible one with a reason.
 
 use hashslot_core::node::Health;
 use hashslot_core::view::{NodeOnStage, Stage, Truth};
@@ -16,12 +16,12 @@ use super::layers::flag_name;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Open {
     Node(u16),
-    /// The links of a node.
+    /// The list of a node's links.
     Peers(u16),
     Link(u16, u16),
 }
 
-/// What an item does.
+/// The action of a menu item.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Deed {
     Line(String),
@@ -34,7 +34,7 @@ pub enum Deed {
 pub struct Item {
     pub text: AttrValue,
     pub deed: Deed,
-    /// Whether a new part of the menu begins with it.
+    /// Whether the item starts a new section of the menu.
     pub is_first: bool,
 }
 
@@ -53,7 +53,7 @@ fn begin(mut part: Vec<Item>) -> Vec<Item> {
     part
 }
 
-/// The items of a node's menu. `ports` are all nodes that there are, whoever looks.
+/// The items of a node's menu. `ports` lists all nodes, regardless of whose view is shown.
 pub fn of_node(stage: &Stage, ports: &[u16], port: u16) -> Vec<Item> {
     let truth = stage.nodes.iter().find(|node| node.port == port).map(|node| node.truth);
     let truth = truth.filter(|_| stage.seen_by.is_none_or(|viewer| viewer == port));
@@ -92,7 +92,7 @@ pub fn of_node(stage: &Stage, ports: &[u16], port: u16) -> Vec<Item> {
     [eyes, begin(does.collect()), begin(network)].concat()
 }
 
-/// The step that parts some nodes from all others.
+/// The script line that partitions `group` from all other nodes.
 pub fn partition(group: &[u16], ports: &[u16]) -> String {
     let text =
         |ports: Vec<u16>| ports.iter().map(u16::to_string).collect::<Vec<String>>().join(" ");
@@ -104,7 +104,7 @@ pub fn partition(group: &[u16], ports: &[u16]) -> String {
     format!("$ partition {} | {}", text(one), text(other))
 }
 
-/// The menus of the links of a node.
+/// The items of a node's list of links; each opens a link's menu.
 pub fn of_peers(ports: &[u16], port: u16) -> Vec<Item> {
     let others = ports.iter().filter(|other| **other != port);
     let open =
@@ -112,7 +112,7 @@ pub fn of_peers(ports: &[u16], port: u16) -> Vec<Item> {
     others.map(open).collect()
 }
 
-/// The kinds of message that a menu can drop, by what they are called there.
+/// The message types that a link's menu can drop: the label and the name in the `drop` step.
 const DROPPED: &[(&str, &str)] = &[("FAIL", "fail"), ("votes", "auth-ack"), ("pings", "ping")];
 
 /// The items of a link's menu.
@@ -150,7 +150,7 @@ pub fn of_link(stage: &Stage, one: u16, other: u16) -> Vec<Item> {
     [begin(heals), begin(cuts), begin(drops)].concat()
 }
 
-/// What is known of a node, as names and values.
+/// The properties shown in a node's menu, as name/value pairs.
 pub fn facts(stage: &Stage, node: &NodeOnStage) -> Vec<(&'static str, String)> {
     let is_known = stage.seen_by.is_none_or(|viewer| viewer == node.port);
     let truth = match node.truth {
@@ -188,7 +188,7 @@ pub fn facts(stage: &Stage, node: &NodeOnStage) -> Vec<(&'static str, String)> {
     facts
 }
 
-/// `0-5460`, and of many runs the first two and how many slots they are in all.
+/// Formats slot ranges, e.g. `0-5460`; with more than two, the first two and the total slot count.
 fn slots(ranges: &[SlotRange]) -> String {
     let count = |slots: &SlotRange| u32::from(slots.last.number() - slots.first.number()) + 1;
     let total: u32 = ranges.iter().map(count).sum();

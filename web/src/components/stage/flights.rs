@@ -1,4 +1,4 @@
-//! Background traffic as moving dots: heartbeats, replication, and the calls of a workload.
+//! Background traffic as moving dots: heartbeats, replication, and the commands of a workload.
 //!
 //! A message takes a fraction of a millisecond, so each is stretched until it can be seen.
 
@@ -24,7 +24,7 @@ pub struct Sprite {
 }
 
 impl Sprite {
-    /// Its place and its opacity; `None` before it starts and after it has arrived.
+    /// The sprite's position and opacity; `None` before it starts and after it has arrived.
     pub fn at(&self, now_ms: f64) -> Option<(Place, f64)> {
         let part = (now_ms - self.start_ms) / TRAVEL_MS;
         (0.0..1.0).contains(&part).then(|| match self.is_lost {
@@ -38,7 +38,8 @@ impl Sprite {
     }
 }
 
-/// The dots of the time that has just been shown, spread over `length_ms` from now on.
+/// Creates the sprites for the interval just shown, with start times spread over the next
+/// `length_ms`.
 pub fn sprites(shown: &Shown, picture: &Picture, now_ms: f64, length_ms: f64) -> Vec<Sprite> {
     let passed = shown.passed.unwrap_or(Span::ZERO).micros().max(1);
     let begin = shown.elapsed.micros().saturating_sub(passed);

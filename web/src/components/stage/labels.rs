@@ -5,7 +5,7 @@ use yew::prelude::*;
 use super::plane::{Area, Place, Route, px};
 use super::text::Font;
 
-/// The areas that are taken.
+/// A label placer, which tracks the occupied areas.
 #[derive(Clone)]
 pub struct Labels {
     bounds: Area,
@@ -25,7 +25,8 @@ impl Labels {
         self.taken.push(area);
     }
 
-    /// Takes the first free place among candidates for the centre of a label.
+    /// Reserves and returns the first free area among the candidate centres; `None` if none is
+    /// free.
     pub fn place(
         &mut self,
         (width, height): (f64, f64),
@@ -90,7 +91,8 @@ pub fn rect(class: &'static str, area: Area, radius: f64) -> Html {
     }
 }
 
-/// A line of text, vertically centred on `at`. `classes` has `middle` or `end` for its anchor.
+/// Renders a line of text, vertically centred on `at`. `classes` may include `middle` or `end` to
+/// set the anchor.
 pub fn text(text: &str, font: Font, size: f64, at: Place, classes: &'static str) -> Html {
     if text.is_empty() {
         return Html::default();

@@ -1,4 +1,4 @@
-//! The places of everything on the stage. One unit is one CSS pixel.
+//! The layout of the stage. One unit is one CSS pixel.
 //!
 //! From the top: clients, a lane for their messages, the bar of slots, masters, replicas. Places
 //! depend on the size of the stage and on the columns, never on the contents of a card, so nothing
@@ -12,7 +12,7 @@ use hashslot_core::words::SLOT_COUNT;
 use super::columns::{Columns, Seat};
 use super::plane::{Area, Place, Size};
 
-/// What besides the nodes needs room.
+/// The elements besides the nodes that need space.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Needs {
     pub has_bar: bool,
@@ -21,7 +21,7 @@ pub struct Needs {
     pub has_client_rows: bool,
 }
 
-/// How much of a node is drawn.
+/// The level of detail at which nodes are drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Density {
     Cards,
@@ -46,18 +46,18 @@ impl Metrics {
     const MEDIUM: Metrics = Metrics { font: 12.0, header: 29.0, pitch: 22.0, padding: 8.0 };
     const SMALL: Metrics = Metrics { font: 11.0, header: 24.0, pitch: 19.0, padding: 5.0 };
 
-    /// The height of a card with this many rows.
+    /// The height of a card with `rows` rows.
     pub fn height(&self, rows: usize) -> f64 {
         self.header + if rows == 0 { 0.0 } else { rows as f64 * self.pitch + self.padding }
     }
 
-    /// How many rows fit into a card of this height.
+    /// The number of rows that fit into a card of this height.
     pub fn rows(&self, height: f64) -> usize {
         ((height - self.header - self.padding + 0.01) / self.pitch).max(0.0) as usize
     }
 }
 
-/// The room of a node.
+/// The area and colour assigned to a node.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Spot {
     pub area: Area,
@@ -75,11 +75,11 @@ pub struct Layout {
     /// The band of the client cards.
     pub clients: Area,
     pub bar: Area,
-    /// The band of the chosen shard's cards, among [`Density::Cells`].
+    /// The band for the selected shard's cards, used with [`Density::Cells`].
     pub detail: Area,
     /// The distance between two columns.
     pub gutter: f64,
-    /// Whether all columns stand side by side, so that each can be joined to its slots.
+    /// Whether all columns fit side by side, so that each can be joined to its slots.
     pub is_one_band: bool,
 }
 
@@ -126,7 +126,7 @@ impl Layout {
         let mut clients =
             band(top, if needs.has_clients { metrics.height(client_rows) } else { 0.0 });
         if is_narrow {
-            // The button of the layers stands in the corner.
+            // Leave space for the layers button in the corner.
             (clients.left, clients.right) = (left, right - 40.0);
         }
         let lane = match (needs.has_clients, needs.has_bar) {
@@ -155,7 +155,7 @@ impl Layout {
         layout
     }
 
-    /// Whether the cards fit.
+    /// Places the nodes as cards. Returns `false` if they do not fit.
     fn place_cards(&mut self, columns: &Columns, room: Area, gap: f64) -> bool {
         let (count, metrics) = (columns.0.len().max(1) as f64, self.metrics);
         let depth = columns.0.iter().map(Vec::len).max().unwrap_or(1);
@@ -203,7 +203,8 @@ impl Layout {
         }
     }
 
-    /// Wraps the columns into bands of tiles; whether they fit.
+    /// Places the columns as wrapped bands of tiles. Returns `false` if they do not fit, unless
+    /// `must` is set.
     fn place_bands(&mut self, columns: &Columns, room: Area, tile: (f64, f64), must: bool) -> bool {
         let ((width, height), count) = (tile, columns.0.len().max(1));
         let depth = columns.0.iter().map(Vec::len).max().unwrap_or(1) as f64;

@@ -18,7 +18,7 @@ use super::text::Font;
 /// Further faults are only in the description of the stage.
 const FAULTS_MAX: usize = 6;
 
-/// An arrow from each master to its replicas, with the state of the link.
+/// Draws an arrow from each master to its replicas, with the state of the link.
 pub fn replication(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Html {
     let link = |node: &NodeOnStage| {
         let RoleOnStage::Replica { of: Some(master) } = node.role else { return None };
@@ -44,12 +44,13 @@ pub fn replication(sources: &Sources, layout: &Layout, labels: &mut Labels) -> H
     html! { <g aria-hidden="true">{ for nodes.filter_map(link) }</g> }
 }
 
-/// The faults of the network and the links that the lesson points at: lines, and their labels.
+/// Draws the network faults and the links that the lesson highlights. Returns the lines and the
+/// labels separately.
 pub fn faults(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Html, Html) {
     let stage = sources.stage;
     let (mut lines, mut pills) = (Vec::new(), Vec::new());
     let groups = if stage.seen_by.is_none() { partition(stage) } else { Vec::new() };
-    // The largest side is the rest of the stage.
+    // The largest side needs no outline: it is the rest of the stage.
     for group in groups.iter().rev().skip(1) {
         let outlines = outlines(layout, group);
         let words = format!("network split: {} of {} nodes", group.len(), stage.nodes.len());
@@ -70,7 +71,7 @@ pub fn faults(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Html,
         let follows = |one, other| {
             sources.node(one).is_some_and(|it| it.role == RoleOnStage::Replica { of: Some(other) })
         };
-        // The label of a replication link says that it is cut.
+        // A replication link's own label already shows the cut.
         let is_labelled = fault.is_cut
             && (follows(fault.to, fault.from) || is_mutual && follows(fault.from, fault.to));
         if !is_labelled && (!is_mutual || fault.from < fault.to) && drawn.len() < FAULTS_MAX {
@@ -114,7 +115,7 @@ fn what(fault: &Fault) -> String {
     }
 }
 
-/// One outline around a group, or one around each of its nodes if others stand between them.
+/// One outline around a group, or one around each of its nodes if other nodes lie between them.
 fn outlines(layout: &Layout, group: &[u16]) -> Vec<Area> {
     let margin = (layout.gutter / 2.0 - 1.0).clamp(1.0, 7.0);
     let areas: Vec<Area> =

@@ -1,5 +1,4 @@
-//! How large the stage is: measured, and again whenever it changes, so that one unit of the
-//! picture is one pixel.
+//! Tracks the size of the stage, so that one SVG unit is always one CSS pixel.
 
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
@@ -8,7 +7,7 @@ use yew::prelude::*;
 
 use super::plane::Size;
 
-/// The size of an element, as soon as there is one.
+/// Hook: the size of an element, updated on resize; `None` until it has been measured.
 #[hook]
 pub fn use_size(node: &NodeRef) -> Option<Size> {
     let size = use_state_eq(|| None::<Size>);
@@ -25,7 +24,7 @@ pub fn use_size(node: &NodeRef) -> Option<Size> {
         });
         let observer = ResizeObserver::new(on_resize.as_ref().unchecked_ref()).ok();
         if let (Some(observer), Some(element)) = (&observer, &element) {
-            // The first measure comes by itself.
+            // The observer fires once initially, which gives the first measurement.
             observer.observe(element);
         }
         move || {
@@ -38,15 +37,15 @@ pub fn use_size(node: &NodeRef) -> Option<Size> {
     *size
 }
 
-/// Puts the focus on the first part of an element that a selector names.
+/// Focuses the first descendant of `inside` that matches `selector`.
 pub fn focus(inside: Option<Element>, selector: &str) {
     let found = inside.and_then(|it| it.query_selector(selector).ok().flatten());
     if let Some(found) = found {
-        // Parts of an SVG take the focus by the same name as those of HTML.
+        // SVG elements have the same `focus` method as HTML elements.
         let found: &HtmlElement = found.unchecked_ref();
         let how = FocusOptions::new();
         how.set_prevent_scroll(true);
-        // What has left the page cannot be focused, and need not be.
+        // Ignore the error: a removed element needs no focus.
         found.focus_with_options(&how).ok();
     }
 }

@@ -1,8 +1,8 @@
-//! A menu: what is known of something, and what can be done with it.
+//! A context menu: the properties of a node or link, and its actions.
 //!
-//! It lies over the page beside what it belongs to, wherever there is room, and on a phone along
-//! the lower edge. Arrow keys go through the items, Escape closes it. The Content-Security-Policy
-//! forbids style attributes, so its place is set through the style's own interface.
+//! It is placed beside its anchor where there is room, and along the bottom edge on a phone. Arrow
+//! keys move between the items and Escape closes it. The Content-Security-Policy forbids style
+//! attributes, so the position is set through the CSSOM.
 
 use gloo::utils::{document, window};
 use wasm_bindgen::JsCast;
@@ -18,7 +18,7 @@ pub struct Props {
     pub title: AttrValue,
     pub facts: Vec<(&'static str, String)>,
     pub items: Vec<Item>,
-    /// What it belongs to, on the stage.
+    /// The area on the stage that the menu belongs to.
     pub anchor: Area,
     pub on_pick: Callback<Deed>,
     pub on_close: Callback<()>,
@@ -39,7 +39,7 @@ pub fn Menu(props: &Props) -> Html {
     let onkeydown = {
         let (menu, on_close) = (menu.clone(), props.on_close.clone());
         Callback::from(move |event: KeyboardEvent| {
-            // No key of the page means anything else meanwhile.
+            // Disable the global shortcuts while the menu is open.
             event.stop_propagation();
             match event.key().as_str() {
                 "Escape" | "Tab" => on_close.emit(()),
@@ -81,7 +81,8 @@ pub fn Menu(props: &Props) -> Html {
     }
 }
 
-/// Moves the focus from one item to another, by their numbers.
+/// Moves the focus to another item; `to` maps the current index and the item count to the new
+/// index.
 fn walk(menu: &NodeRef, to: impl Fn(u32, u32) -> u32) {
     let Some(menu) = menu.cast::<Element>() else { return };
     let Ok(items) = menu.query_selector_all("[role=menuitem]") else { return };
@@ -93,17 +94,17 @@ fn walk(menu: &NodeRef, to: impl Fn(u32, u32) -> u32) {
     let at = (0..items.length()).find(is_active).unwrap_or(0);
     let item = (items.length() > 0).then(|| items.get(to(at, items.length()))).flatten();
     if let Some(item) = item.and_then(|item| item.dyn_into::<HtmlElement>().ok()) {
-        // An item that has left the page needs no focus.
+        // Ignore the error: a removed item needs no focus.
         item.focus().ok();
     }
 }
 
-/// Between the menu and the edges of the page.
+/// The minimum distance between the menu and the edges of the viewport, in pixels.
 const MARGIN: f64 = 8.0;
-/// Narrower pages show it along their lower edge; the style sheet has the same.
+/// Up to this viewport width, the menu is shown along the bottom edge. Must match the style sheet.
 const NARROW: f64 = 760.0;
 
-/// Beside its anchor: to the right, else to the left, and wholly on the page.
+/// Positions the menu to the right of its anchor, or else to the left, within the viewport.
 fn place(menu: &NodeRef, anchor: Area) {
     let Some(menu) = menu.cast::<HtmlElement>() else { return };
     let number = |value: Result<wasm_bindgen::JsValue, _>| value.ok().and_then(|it| it.as_f64());
@@ -121,7 +122,7 @@ fn place(menu: &NodeRef, anchor: Area) {
     let left = left.min(page_width - width - MARGIN).max(MARGIN);
     let top = anchor.top.min(page_height - height - MARGIN).max(MARGIN);
     for (name, value) in [("left", left), ("top", top)] {
-        // A style that cannot be set leaves the menu in the corner, where it can be read as well.
+        // If this fails, the menu stays in the corner, where it is still usable.
         menu.style().set_property(name, &format!("{value:.0}px")).ok();
     }
 }

@@ -1,4 +1,4 @@
-//! The menus of the stage: which is open, what stands in it, and what becomes of what is picked.
+//! The stage's open context menu: builds its items and performs the chosen action.
 //!
 //! The menu of a node leads to its links, so that links need no tab stops of their own.
 
@@ -25,7 +25,7 @@ pub struct Props {
     pub on_open: Callback<Option<Open>>,
 }
 
-/// The menu that is open.
+/// Renders the open context menu.
 #[component]
 pub fn OpenMenu(props: &Props) -> Html {
     let asker = use_asker();
@@ -70,14 +70,14 @@ pub fn OpenMenu(props: &Props) -> Html {
     html! { <Menu title={title} {facts} {items} {anchor} {on_pick} {on_close} /> }
 }
 
-/// Does what an item of a menu says; what is refused is said.
+/// Performs a menu action. A rejection is shown in the status line.
 fn perform(asker: &Asker, deed: Deed) {
     match deed {
         Deed::Line(line) => {
             let teller = asker.clone();
             asker.act_then(Ask::Do { line }, move |answer| {
                 if let Some(why) = refusal(answer) {
-                    // What is shown next would take it away again.
+                    // Deferred, because the state update that follows would clear the message.
                     Timeout::new(0, move || teller.tell(Action::Say(why.into()))).forget();
                 }
             });
@@ -88,7 +88,7 @@ fn perform(asker: &Asker, deed: Deed) {
     }
 }
 
-/// Puts the focus on a node of the stage.
+/// Focuses a node of the stage.
 pub fn focus_node(port: u16) {
     focus(document().document_element(), &format!("#stage .node[data-port='{port}']"));
 }

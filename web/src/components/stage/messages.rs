@@ -1,4 +1,4 @@
-//! Messages as arrows with their own words.
+//! Draws messages as labelled arrows.
 
 use hashslot_core::view::scene::{Message, MessageKind, Party};
 use hashslot_core::words::{Layer, Layers};
@@ -15,7 +15,7 @@ use crate::watching::present;
 /// For how long a redirect of a real client is shown, in microseconds of real time.
 const REDIRECT_SHOWN: u64 = 1_500_000;
 
-/// The messages of the layers that are on. A served cluster adds the last redirect of each node.
+/// The messages of the active layers. For a served cluster, also a recent redirect from each node.
 pub fn visible(shown: &Shown, layers: Layers, redirects: &[Redirected]) -> Vec<Message> {
     let is_on = |message: &&Message| match (message.kind, &message.from, &message.to) {
         (_, Party::Client(_), _) | (_, _, Party::Client(_)) => layers.has(Layer::Clients),
@@ -61,7 +61,7 @@ pub fn route(layout: &Layout, clients: &[Client], from: &Party, to: &Party) -> O
     })
 }
 
-/// The arrows and their labels. If there is no room for all labels, the oldest messages give way.
+/// Draws the arrows and their labels. If not all labels fit, the oldest messages are left out.
 pub fn draw(
     messages: &[Message],
     layout: &Layout,
@@ -122,7 +122,8 @@ fn arrow(message: &Message, route: &Route) -> Html {
     }
 }
 
-/// A message keeps its elements while it is shown, so only a new one is animated.
+/// The Yew key of a message. It is stable while the message is shown, so only a new one is
+/// animated.
 fn key(message: &Message) -> String {
     format!("{} {} {}", message.position, name(&message.to), class(message.kind))
 }

@@ -1,13 +1,7 @@
 //! The stage: a bar of slots, shards as columns of cards, clients, and the messages between them.
 //!
-//! The frame of a card is the truth about its process. What other nodes believe is written in its
-//! rows, so a stopped node is red only after somebody has flagged it.
-//!
-//! - `columns`, `layout`, `routes`, `labels`: where everything is; `plane`, `text`: measuring.
-//! - `picture`: the SVG, made of `bar`, `card` with `rows` from the `layers`, `links`, `messages`.
-//! - `cover`: what an open prediction hides.
-//! - `flights`, `canvas`: background traffic, painted above the SVG.
-//! - `toolbar`, `tools`, `repairs`, `deeds`, `menu`, `menus`: the controls.
+//! The frame of a card shows the actual state of its process. The views of other nodes appear in
+//! its rows, so a stopped node turns red only after another node has flagged it.
 
 mod bar;
 mod canvas;
@@ -74,11 +68,11 @@ pub struct Props {
     pub pace: Pace,
     /// The layers that the learner chose; `None` for those of the lesson.
     pub layers: Option<Layers>,
-    /// The block of the prediction that waits for an answer.
+    /// The block index of the unanswered prediction, if any.
     pub question: Option<usize>,
-    /// What is pointed at.
+    /// The targets to highlight.
     pub ringed: Rc<Vec<Sight>>,
-    /// Where real clients were sent last, oldest first.
+    /// The latest redirects of real clients, oldest first.
     pub redirects: Rc<Vec<Redirected>>,
 }
 
@@ -191,7 +185,7 @@ fn prediction(lesson: &Lesson, block: usize) -> Option<&Predict> {
     }
 }
 
-/// Whether a client of the lesson will have rows, so that their room is kept from the start.
+/// Whether any client of the lesson will have rows, so that space is reserved from the start.
 fn has_client_state(lesson: &Lesson) -> bool {
     let labs = lesson.blocks.iter().filter_map(|block| match block {
         Block::Lab(lab) => Some(&lab.exchanges),
@@ -201,7 +195,8 @@ fn has_client_state(lesson: &Lesson) -> bool {
         .any(|it| matches!(it.action, Line::Step(Step::Client { .. } | Step::Workload { .. })))
 }
 
-/// Starts the dots of a newly shown moment, if time was running when it came.
+/// Starts the sprites for a newly shown state during playback; clears them if paused or if the user
+/// prefers reduced motion.
 fn launch(sky: &Sky, shown: &Shown, picture: &Picture, motion: Motion, pace: Pace) {
     let is_live = present(shown).is_some();
     if motion == Motion::Still && !is_live || prefers_reduced_motion() {
@@ -216,7 +211,7 @@ fn prefers_reduced_motion() -> bool {
     query.is_some_and(|query| query.matches())
 }
 
-/// The arrow keys go from a node to the nearest one in that direction.
+/// The key handler that moves the focus to the nearest node in an arrow key's direction.
 fn on_arrow_key(layout: &Rc<Layout>) -> Callback<KeyboardEvent> {
     let layout = layout.clone();
     Callback::from(move |event: KeyboardEvent| {
@@ -236,7 +231,7 @@ fn on_arrow_key(layout: &Rc<Layout>) -> Callback<KeyboardEvent> {
     })
 }
 
-/// The text twin of what the cards do not describe themselves.
+/// The stage's `aria-label`: the information that the cards' own labels do not cover.
 fn describe(shown: &Shown, messages: &[Message]) -> String {
     const LISTED_MAX: usize = 12;
     let stage = &shown.stage;

@@ -1,4 +1,4 @@
-//! One moment as an SVG: cards, the bar, links and messages, in the order in which they overlap.
+//! Draws one state of the stage as SVG: the bar, links, messages and cards, in paint order.
 
 use hashslot_core::view::scene::Message;
 use hashslot_core::words::Layer;
@@ -12,7 +12,7 @@ use super::layout::{Density, Layout, Spot, side_by_side};
 use super::plane::Area;
 use super::{bar, links, messages};
 
-/// The cards of a moment, and a layout in which each has its actual height.
+/// The cards of one state, and a layout in which each has its actual height.
 pub struct Picture {
     pub layout: Layout,
     pub clients: Vec<Client>,
@@ -21,13 +21,13 @@ pub struct Picture {
     details: Vec<Card>,
 }
 
-/// The room of the stage's buttons in the top corners.
+/// The height reserved for the buttons in the stage's top corners.
 const TOOLBAR_HEIGHT: f64 = 40.0;
 const DETAILS_MAX: usize = 4;
 
 impl Picture {
-    /// `outside` counts the connections of a served cluster; `chosen` is a node of the shard to
-    /// show in detail.
+    /// Builds the cards. `outside` is the number of connections of a served cluster; `chosen` is a
+    /// node of the shard to show in detail.
     pub fn of(
         sources: &Sources,
         layout: &Layout,

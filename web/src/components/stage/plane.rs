@@ -97,7 +97,7 @@ impl Area {
             && other.top < self.bottom
     }
 
-    /// The bounding box of both.
+    /// The bounding box of `self` and `other`.
     pub fn with(self, other: Area) -> Area {
         Area {
             left: self.left.min(other.left),
@@ -180,7 +180,7 @@ impl Route {
     }
 }
 
-/// A number for an SVG attribute.
+/// Formats a number for an SVG attribute, with at most one decimal.
 pub fn px(value: f64) -> String {
     let tenths = (value * 10.0).round() as i64;
     match (tenths % 10, tenths < 0) {

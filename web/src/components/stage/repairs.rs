@@ -1,4 +1,4 @@
-//! The buttons that end the faults of the network.
+//! The buttons that clear network faults.
 
 use hashslot_core::view::Stage;
 use yew::prelude::*;
@@ -7,7 +7,7 @@ use crate::asker::Asker;
 use crate::components::header::close_menu;
 use crate::lab::Ask;
 
-/// One button for each kind of fault that is in effect.
+/// Renders one button for each kind of fault that is in effect.
 pub fn buttons(stage: &Stage, asker: &Asker) -> Html {
     let repair = |line: &'static str| {
         let asker = asker.clone();

@@ -6,7 +6,8 @@ use super::plane::{Area, Place, Route};
 /// The distance between an arrowhead and the card that it points at.
 const CLEARANCE: f64 = 2.0;
 
-/// From a client to a node. Requests use the left side of both cards, and replies the right.
+/// The route from a client to a node. Requests use the left side of both cards, and replies the
+/// right.
 pub fn to_node(layout: &Layout, client: Area, node: Spot, is_reply: bool) -> Route {
     let side = if is_reply { 1.0 } else { -1.0 };
     let lean =
@@ -30,7 +31,7 @@ fn beside(layout: &Layout, area: Area, side: f64) -> (f64, f64) {
     (edge + side * (layout.gutter / 2.0).clamp(6.0, 22.0), edge + side * CLEARANCE)
 }
 
-/// Between two nodes.
+/// The route between two nodes.
 pub fn between(layout: &Layout, from: Spot, to: Spot) -> Route {
     let (a, b) = (from.area, to.area);
     let toward = if (a.left - b.left).abs() < 1.0 { 0.0 } else { (b.left - a.left).signum() };
@@ -46,7 +47,8 @@ pub fn between(layout: &Layout, from: Spot, to: Spot) -> Route {
     Route::from(start).curve(start.plus(0.0, -rise), end.plus(0.0, -rise), end)
 }
 
-/// From an upper card to a lower one. Within a column, `side` keeps the two directions apart.
+/// The route from an upper card to a lower one. Within a column, `side` keeps the two directions
+/// apart.
 fn down(layout: &Layout, upper: Spot, lower: Spot, toward: f64, side: f64) -> Route {
     if toward == 0.0 && lower.row > upper.row + 1 {
         return around(layout, upper, lower, 1.0);
@@ -59,7 +61,7 @@ fn down(layout: &Layout, upper: Spot, lower: Spot, toward: f64, side: f64) -> Ro
     Route::from(start).descend(Place::new(lower.area.x_at(0.5 + into), lower.area.top - CLEARANCE))
 }
 
-/// Through the gutter, past the cards between two of one column.
+/// The route through the gutter between two non-adjacent cards of one column.
 fn around(layout: &Layout, upper: Spot, lower: Spot, side: f64) -> Route {
     let (gutter, edge) = beside(layout, upper.area, side);
     let [top, bottom] = [upper, lower].map(|it| it.area.top + layout.metrics.header / 2.0);

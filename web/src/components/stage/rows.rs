@@ -24,13 +24,13 @@ pub struct Row {
 pub enum Kind {
     /// A name and a value.
     Pair,
-    /// A state, on a coloured ground.
+    /// A state label on a coloured background.
     Tag,
     /// A key, with classes for its state.
     Key(&'static str),
-    /// A pair above a bar that is filled to this many percent.
+    /// A name and a value above a bar that is filled to this percentage.
     Gauge(u8),
-    /// A map of the slots: each run's start and end as fractions, and its colour.
+    /// A slot map: each range's start and end as fractions, and its colour.
     Map(Vec<(f64, f64, Option<u16>)>),
 }
 
@@ -83,7 +83,7 @@ impl Row {
         Row { short: short.into(), ..self }
     }
 
-    /// The row for a screen reader.
+    /// The row as a sentence for screen readers.
     pub fn spoken(&self) -> String {
         format!("{} {}", self.left, self.right).trim().to_owned() + "."
     }
@@ -97,7 +97,7 @@ impl Row {
         }
     }
 
-    /// Both texts, fitted into a width.
+    /// The left and right texts, shortened to fit into `room`.
     fn fitted(&self, size: f64, room: f64) -> (String, String) {
         let (left_font, right_font) = self.fonts();
         let gap = if self.right.is_empty() { 0.0 } else { size * 0.4 };
@@ -107,14 +107,14 @@ impl Row {
         if let Some(left) = [&self.left, short].into_iter().find(fits) {
             return (left.clone(), self.right.clone());
         }
-        // A key keeps its name, and any other row its value.
+        // A key row keeps its name; any other row keeps its value.
         if matches!(self.kind, Kind::Key(_))
             && (self.tone == Tone::Plain || right_width > room / 2.0)
         {
             let left = left_font.fit(short, size, room);
             let rest = room - left_font.width(&left, size) - gap;
-            // Of `"moon" old` the value is kept, and the colour says the rest. A part of a short
-            // value, such as `10…` of `10 MB`, would mislead.
+            // `"moon" old` is shortened to the value, since the colour shows the state. Truncating
+            // a short value, such as `10 MB` to `10…`, would mislead.
             let value = self.right.split_inclusive("\" ").next().unwrap_or_default().trim_end();
             let is_cut = right_font.width(value, size) > rest;
             let right = match is_cut && (rest < 3.0 * size || !value.starts_with('"')) {

@@ -1,11 +1,11 @@
-//! Clusters for the tests of the stage's parts, as the lab shows them.
+//! Test fixtures for the stage: the shown state of small clusters.
 
 use hashslot_core::lesson::Stage as Founding;
 use hashslot_core::words::Span;
 
 use crate::lab::{Answer, Ask, Lab, Request, Shown};
 
-/// A cluster as the lab shows it, after these lines.
+/// Creates a cluster, runs `lines`, and returns the shown state and the cluster's initial layout.
 pub fn shown(masters: u16, replicas: u16, lines: &[&str]) -> (Shown, Founding) {
     let source = format!(
         "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 1\n\

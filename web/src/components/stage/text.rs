@@ -74,7 +74,7 @@ fn measure(font: Font, letter: char) -> Option<f64> {
     Some(context.measure_text(&letter.to_string()).ok()?.width() / 100.0)
 }
 
-/// Unit tests run without a browser.
+/// A fixed advance for unit tests, which run without a browser.
 #[cfg(not(target_arch = "wasm32"))]
 fn advance(_: Font, _: char) -> f64 {
     0.6

@@ -1,5 +1,5 @@
-//! The controls in the corner of the stage: the layers that are on, and a panel with all layers,
-//! the point of view, and the tool that splits the network.
+//! The controls in the corner of the stage: the active layers, and a panel with all layers, the
+//! point of view, and the partition tool.
 
 use std::rc::Rc;
 
@@ -13,7 +13,7 @@ use crate::components::header::close_menu;
 use crate::lab::Ask;
 use crate::model::Action;
 
-/// Further layers are only listed in the panel.
+/// The number of layer buttons in the toolbar; the rest are only in the panel.
 const CHIPS_MAX: usize = 3;
 
 const TRAFFICS: [(&str, Traffic); 3] =

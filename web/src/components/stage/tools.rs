@@ -1,8 +1,8 @@
-//! The tools in the corner: the cut, with which a partition is drawn or written, and the way back.
+//! The corner tools: the partition tool, and the button that leaves a node's view.
 //!
-//! The cut is a mode, entered with its button or the key X, so that a plain drag across the stage
-//! does nothing. In it a line is drawn between nodes, and those on either side of it are parted;
-//! the same partition stands in a field, as text, and can be written there instead.
+//! The partition tool is a mode, entered with its button or the X key, so that a plain drag across
+//! the stage does nothing. Drawing a line partitions the nodes on one side from those on the other.
+//! The groups also appear in a text field, where they can be typed instead.
 
 use std::rc::Rc;
 
@@ -24,13 +24,13 @@ pub struct Props {
     pub layout: Rc<Layout>,
     pub ports: Vec<u16>,
     pub is_cutting: UseStateHandle<bool>,
-    /// The node whose beliefs the stage shows.
+    /// The node whose view the stage shows.
     pub seen_by: Option<u16>,
     /// Further buttons of the corner.
     pub children: Html,
 }
 
-/// A drag shorter than this draws nothing.
+/// The minimum length of a drag, in pixels; shorter ones are ignored.
 const SHORTEST: f64 = 24.0;
 const START: &str = "$ partition ";
 
@@ -110,7 +110,7 @@ fn set<T: 'static>(state: &UseStateHandle<T>) -> Callback<T> {
     Callback::from(move |value| setter.set(value))
 }
 
-/// Why a line was not done.
+/// The reason why a script line was rejected; `None` if it ran.
 pub fn refusal(answer: &Answer) -> Option<String> {
     match answer {
         Answer::Refused { hint } => Some(hint.clone()),
@@ -122,7 +122,7 @@ pub fn refusal(answer: &Answer) -> Option<String> {
     }
 }
 
-/// The same as text.
+/// Renders the form in which the partition's groups are typed.
 fn form(
     text: &UseStateHandle<String>,
     trouble: &UseStateHandle<Option<AttrValue>>,
@@ -157,7 +157,8 @@ fn form(
     }
 }
 
-/// The key X enters the mode and leaves it; so does Escape. Both before the page's own keys.
+/// Hook: X toggles the partition mode and Escape leaves it. Both take precedence over the global
+/// shortcuts.
 #[hook]
 fn use_key(is_cutting: bool, toggle: &Callback<bool>) {
     let toggle = toggle.clone();
@@ -197,7 +198,7 @@ struct DrawingProps {
     on_trouble: Callback<Option<AttrValue>>,
 }
 
-/// The ground on which the line is drawn, above the whole stage.
+/// The overlay on which the partition line is drawn; it covers the whole stage.
 #[component]
 fn Drawing(props: &DrawingProps) -> Html {
     let ground = use_node_ref();
@@ -214,7 +215,7 @@ fn Drawing(props: &DrawingProps) -> Html {
         Callback::from(move |event: PointerEvent| {
             event.prevent_default();
             if let Some(ground) = ground.cast::<Element>() {
-                // Without it the line ends where the pointer leaves the stage.
+                // Without pointer capture, the line would end where the pointer leaves the stage.
                 ground.set_pointer_capture(event.pointer_id()).ok();
             }
             let place = place_of(&event);
@@ -267,7 +268,7 @@ fn Drawing(props: &DrawingProps) -> Html {
     }
 }
 
-/// The step that parts the nodes on either side of a line; nothing if all are on one side.
+/// The step that partitions the nodes along a line; `None` if all are on one side.
 fn parted(from: Place, to: Place, layout: &Layout, ports: &[u16]) -> Option<String> {
     let is_left =
         |port: &u16| layout.area(*port).is_some_and(|it| it.centre().is_left_of(from, to));

@@ -1,20 +1,20 @@
-//! The lines that were typed, and the keys that bring them back.
+//! The terminal's command history.
 
-/// So many lines are remembered.
+/// The maximum number of lines in the history.
 const LINES_MAX: usize = 500;
 
-/// What was typed, oldest first, and where among it the person is.
+/// The entered lines, oldest first, and the position while browsing them.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct History {
     lines: Vec<String>,
-    /// The line that is shown again; nothing while a new one is typed.
+    /// The index of the recalled line; `None` while a new line is being typed.
     at: Option<usize>,
-    /// What was typed before the person went back.
+    /// The unfinished input, saved when browsing began.
     draft: String,
 }
 
 impl History {
-    /// Remembers a line that was entered; the same line twice counts once.
+    /// Appends an entered line, unless it repeats the previous one.
     pub fn add(&mut self, line: &str) {
         if self.lines.last().map(String::as_str) != Some(line) {
             self.lines.push(line.to_owned());
@@ -24,7 +24,8 @@ impl History {
         self.at = None;
     }
 
-    /// The line before; nothing if this is the oldest. `typed` is kept for the way back.
+    /// Moves to the previous line; `None` at the oldest. `typed` is saved as the draft when
+    /// browsing begins.
     pub fn older(&mut self, typed: &str) -> Option<String> {
         let to = match self.at {
             Some(at) => at.checked_sub(1)?,
@@ -37,7 +38,7 @@ impl History {
         self.lines.get(to).cloned()
     }
 
-    /// The line after; after the newest, what was being typed.
+    /// Moves to the next line, or past the newest to the draft; `None` if not browsing.
     pub fn newer(&mut self) -> Option<String> {
         let to = self.at? + 1;
         match self.lines.get(to) {

@@ -1,10 +1,7 @@
-//! The terminal: a drawer in which one speaks to the cluster as with redis-cli.
+//! The terminal: a drawer for sending commands to the cluster, as with redis-cli.
 //!
-//! - `screen`: what stands on it; `speaker`: who asks, and what helps to type; `history`: the lines
-//!   that were typed.
-//!
-//! A line is read here first, so that a mistake is shown at its place. What a
-//! line prints comes from the lab, and is shown as it comes.
+//! A line is parsed here first, so that a syntax error can be shown at its column. Output comes
+//! from the lab and is printed as it arrives.
 
 mod history;
 mod screen;
@@ -30,7 +27,8 @@ use speaker::Speaker;
 pub struct Props {
     pub is_open: bool,
     pub shown: Option<Rc<Shown>>,
-    /// The lesson that is open: with another one comes another cluster.
+    /// The key of the open lesson. Another lesson has another cluster, so a change drops the pasted
+    /// lines.
     pub lesson: Option<AttrValue>,
     pub motion: Motion,
 }
@@ -84,7 +82,7 @@ pub fn Terminal(props: &Props) -> Html {
     }
 }
 
-/// What a line of the learner's own will do to the run.
+/// The note below the prompt that explains how an entered line will affect the run.
 fn where_it_acts(shown: &Shown, is_past: bool) -> String {
     if present(shown).is_some() {
         return "Your line acts on the served cluster itself: its clients notice.".to_owned();
@@ -111,7 +109,7 @@ fn is_at_goal(shown: &Shown) -> bool {
     is_goal && shown.lesson.pause == Pause::Waiting
 }
 
-/// Puts the focus into the field when the drawer opens, and back to where it was when it closes.
+/// Hook: focuses the input when the terminal opens, and restores the previous focus when it closes.
 #[hook]
 fn use_focus(is_open: bool, field: &NodeRef) {
     let field = field.clone();
@@ -122,7 +120,7 @@ fn use_focus(is_open: bool, field: &NodeRef) {
             *before.borrow_mut() = active.and_then(|it| it.dyn_into().ok());
             focus(&field);
         } else if let Some(element) = before.borrow_mut().take() {
-            // What is gone needs no focus.
+            // Ignore the error: a removed element needs no focus.
             let _ = element.focus();
         }
     });
@@ -134,7 +132,7 @@ fn focus(field: &NodeRef) {
     }
 }
 
-/// Everybody who can ask.
+/// Renders the options of the client selector.
 fn speakers(shown: &Shown, current: &Speaker) -> Vec<Html> {
     let is_own = |name: &&String| {
         let is_port = name.parse::<u16>().is_ok() || name.starts_with("client of");
@@ -159,7 +157,7 @@ struct LogProps {
     rows: Vec<Row>,
 }
 
-/// What was typed and printed; it stays scrolled to its end.
+/// The scrollback of input and output, kept scrolled to the end.
 #[component]
 fn Log(props: &LogProps) -> Html {
     let node = use_node_ref();
@@ -190,11 +188,11 @@ struct PromptProps {
     screen: UseReducerHandle<Screen>,
     ports: Rc<Vec<u16>>,
     field: NodeRef,
-    /// The node that the following client is connected to.
+    /// The port of the node that the `redis-cli -c` client is connected to.
     follower_at: u16,
 }
 
-/// The line that is being typed.
+/// The prompt and its input field.
 #[component]
 fn Prompt(props: &PromptProps) -> Html {
     let asker = use_asker();
@@ -234,7 +232,7 @@ fn Prompt(props: &PromptProps) -> Html {
         move |event: KeyboardEvent| {
             let deed = match (event.key().as_str(), event.ctrl_key()) {
                 ("l", true) => Deed::Clear,
-                // With something selected the key copies.
+                // With a selection, Ctrl+C copies instead.
                 ("c", true) if !is_selecting(&event) => Deed::Cancel(prompt.clone()),
                 ("ArrowUp", _) => Deed::Older,
                 ("ArrowDown", _) => Deed::Newer,
@@ -290,7 +288,8 @@ fn wrong(mistake: &Mistake) -> Html {
     }
 }
 
-/// Does what was typed.
+/// Handles an entered line: runs a built-in such as `help` or `clear`, or parses it and sends it to
+/// the lab.
 fn enter(screen: &UseReducerHandle<Screen>, typed: &str, prompt: &str, asker: &Asker) {
     let typed = typed.trim();
     let own = typed.strip_prefix("$ ").filter(|it| it.starts_with("help")).unwrap_or(typed);

@@ -1,5 +1,4 @@
-//! What stands on the terminal: the lines that were typed and printed, what is being typed, and
-//! what was wrong with it.
+//! The terminal's state and reducer: the scrollback, the current input, and its error.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -12,26 +11,26 @@ use super::history::History;
 use super::speaker::{Completion, Speaker, help};
 use crate::lab::Answer;
 
-/// So many lines stay.
+/// The maximum number of scrollback lines.
 const LINES_MAX: usize = 1_000;
 
 const NO_CONNECTION: &str = "(hint) This node does not answer. Choose another one in the list \
                              above, or start the line with its port, as in: 7000> PING";
 
-/// A line on the screen.
+/// A line of the scrollback.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Row {
-    /// Counts up, so that a row can be known again.
+    /// A sequence number, used as the row's Yew key.
     pub number: usize,
     pub prompt: Option<String>,
     pub text: AttrValue,
 }
 
-/// Something that is wrong with what was typed.
+/// An error in an entered line.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Mistake {
     pub message: String,
-    /// The line as it was read, and marks below the place; nothing if the place is not known.
+    /// The parsed line and a row of carets under the error; `None` if the position is unknown.
     pub place: Option<(String, String)>,
 }
 
@@ -40,7 +39,7 @@ pub struct Screen {
     pub rows: Vec<Row>,
     pub typed: AttrValue,
     pub speaker: Speaker,
-    /// Pasted lines that wait for their turn.
+    /// Pasted lines that have not run yet.
     pub pasted: VecDeque<String>,
     pub mistake: Option<Mistake>,
     pub is_waiting: bool,
@@ -55,23 +54,24 @@ pub enum Deed {
     Complete(Rc<Vec<u16>>),
     Older,
     Newer,
-    /// Forgets what is being typed behind this prompt, and the pasted lines.
+    /// Ctrl+C: discards the input and the pasted lines. Holds the prompt to echo.
     Cancel(String),
     /// Several lines were pasted.
     Paste(String),
     /// Puts the first pasted line into the field.
     TakePasted,
     Clear,
-    /// An empty line was entered.
+    /// An empty line was entered. Holds the prompt to echo.
     Blank(String),
-    /// The line was entered, behind this prompt; what follows is printed when it is there.
+    /// A line was sent to the lab; its output is printed when the response arrives. Holds the
+    /// prompt to echo.
     Enter(String),
-    /// A word of the terminal's own.
+    /// The built-in `help` was entered. Holds the prompt and the topic.
     Help(String, String),
-    /// The line behind this prompt cannot be read.
+    /// The entered line has a syntax error. Holds the prompt and the error.
     Wrong(String, Mistake),
     Heard(Answer),
-    /// Another lesson: another cluster.
+    /// Another lesson was opened: drops the pasted lines.
     Reset,
 }
 
@@ -154,7 +154,7 @@ impl Screen {
         self.mistake = None;
     }
 
-    /// Shows a mistake. The pasted lines after it are listed, and not run.
+    /// Shows an error. The remaining pasted lines are listed but not run.
     fn refuse(&mut self, mistake: Mistake) {
         self.mistake = Some(mistake);
         for line in std::mem::take(&mut self.pasted) {
@@ -176,7 +176,7 @@ impl Screen {
         self.is_waiting = false;
         match answer {
             Answer::Did { printed, .. } => {
-                // What is printed may have several lines.
+                // One output entry may span several lines.
                 let lines = printed.iter().flat_map(|text| text.split('\n'));
                 lines.for_each(|line| self.push(None, line.to_owned()));
                 if printed.iter().any(|line| line.starts_with("Could not connect")) {
@@ -193,7 +193,7 @@ impl Screen {
     }
 }
 
-/// What is wrong with a line, as the grammar reads it.
+/// Parses a script line and returns its syntax error, if any.
 pub fn mistake_in(line: &str) -> Option<Mistake> {
     let error = Line::parse(line).err()?;
     let marks = format!(

@@ -1,27 +1,27 @@
-//! Who speaks: the client that follows redirects, a plain client of one node, a client that a step
-//! has made, or the hand of the person. And what helps to type: completion, hints, help.
+//! The sender of terminal input (`redis-cli -c`, a plain client of one node, a named client, or the
+//! `$` prompt), with tab completion, hints and help.
 
 use hashslot_core::view::typing::{
     beginning, command_help, command_usage, command_words, verb, verb_help, verb_usage, verb_words,
 };
 use hashslot_core::world::step::{Line, VERBS};
 
-/// Who sends what is typed.
+/// The client or prompt to which typed lines are attributed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Speaker {
-    /// `redis-cli -c`.
+    /// `redis-cli -c`, which follows redirects.
     #[default]
     Follow,
-    /// `redis-cli` at this node.
+    /// A plain `redis-cli` connected to this port.
     Node(u16),
-    /// A client made by `$ client`.
+    /// A client created by `$ client`.
     Named(String),
-    /// The verbs of the world.
+    /// The `$` prompt, for simulator verbs such as `kill` and `run`.
     Hand,
 }
 
 impl Speaker {
-    /// Reads the value of the list of speakers.
+    /// Parses the value of an option of the client selector.
     pub fn parse(value: &str) -> Speaker {
         match value {
             ">" => Speaker::Follow,
@@ -33,7 +33,7 @@ impl Speaker {
         }
     }
 
-    /// Its value in the list of speakers.
+    /// The value of this sender's option in the client selector.
     pub fn value(&self) -> String {
         match self {
             Speaker::Follow => ">".to_owned(),
@@ -43,7 +43,8 @@ impl Speaker {
         }
     }
 
-    /// The prompt as redis-cli prints it; `follower_at` is where the following client stands.
+    /// The prompt as redis-cli prints it. `follower_at` is the port that `redis-cli -c` is
+    /// connected to.
     pub fn prompt(&self, follower_at: u16) -> String {
         match self {
             Speaker::Follow => format!("127.0.0.1:{follower_at}>"),
@@ -53,7 +54,7 @@ impl Speaker {
         }
     }
 
-    /// What is typed as a line of the grammar. A line with a prompt of its own is taken as it is.
+    /// Converts typed text to a script line by adding the prompt, unless it already has one.
     pub fn line(&self, typed: &str) -> String {
         let typed = typed.trim();
         match self {
@@ -68,7 +69,7 @@ impl Speaker {
         }
     }
 
-    /// The words that may stand after `before`.
+    /// The completion candidates for the word after `before`.
     fn words(&self, before: &str, ports: &[u16]) -> Vec<String> {
         let (hand, before) = self.meant(before);
         let words: Vec<&str> = before.split_whitespace().collect();
@@ -85,7 +86,7 @@ impl Speaker {
         }
     }
 
-    /// Whether a line is one of the hand, and what follows its prompt, if it has one of its own.
+    /// Returns whether the line is for the `$` prompt, and the line without an explicit prompt.
     fn meant<'a>(&self, typed: &'a str) -> (bool, &'a str) {
         if let Some(rest) = typed.strip_prefix("$ ") {
             return (true, rest);
@@ -96,8 +97,7 @@ impl Speaker {
         }
     }
 
-    /// What is still to be typed after a name that is complete, as redis-cli hints it: the
-    /// arguments that are not there yet.
+    /// The inline hint after a complete command name, as in redis-cli: the arguments not typed yet.
     pub fn hint(&self, typed: &str) -> Option<String> {
         let (hand, line) = self.meant(typed);
         let words: Vec<&str> = line.split_whitespace().collect();
@@ -115,14 +115,14 @@ impl Speaker {
     }
 }
 
-/// Whether a line begins with a verb of the simulator that is no command of Redis.
+/// Whether a line begins with a simulator verb that is not also a Redis command.
 fn is_only_a_verb(typed: &str) -> bool {
     let words: Vec<&str> = typed.split_whitespace().take(2).collect();
     let is_verb = words.first().is_some_and(|name| verb(name).is_some() && !is_command_too(name));
     is_verb && command_usage(&words).is_none()
 }
 
-/// The arguments of a usage, each with its brackets.
+/// Splits a usage string into arguments, keeping each bracketed group together.
 fn parts(usage: &str) -> Vec<&str> {
     let (mut found, mut depth, mut start) = (Vec::new(), 0_usize, 0);
     for (at, byte) in usage.bytes().enumerate() {
@@ -141,17 +141,17 @@ fn parts(usage: &str) -> Vec<&str> {
     found
 }
 
-/// A word that is being completed: each press of the key shows the next one that fits, and after
-/// the last what was typed.
+/// The state of tab completion: each press shows the next match, and after the last one the
+/// original input.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Completion {
-    /// The whole lines, what was typed last.
+    /// The completed lines, followed by the original input.
     lines: Vec<String>,
     at: usize,
 }
 
 impl Completion {
-    /// Completes the last word of what is typed; nothing if nothing fits.
+    /// Starts completing the last word of `typed`; `None` if nothing matches.
     pub fn begin(speaker: &Speaker, typed: &str, ports: &[u16]) -> Option<Completion> {
         let start = typed.rfind(' ').map_or(0, |space| space + 1);
         let (before, word) = typed.split_at(start);
@@ -177,7 +177,7 @@ impl Completion {
     }
 }
 
-/// What `help` prints.
+/// The output of `help NAME`, or the overview if `name` is empty.
 pub fn help(name: &str) -> Vec<String> {
     let name = name.trim().trim_start_matches("$ ");
     if name.is_empty() {
@@ -199,7 +199,7 @@ pub fn help(name: &str) -> Vec<String> {
         })
 }
 
-/// Of a name that is both, the command is meant.
+/// Whether a verb is also a Redis command; the command then takes precedence.
 fn is_command_too(name: &str) -> bool {
     command_usage(&[name]).is_some()
 }

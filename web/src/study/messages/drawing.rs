@@ -1,4 +1,4 @@
-//! The rows that pass the filters, a line each, and the drawing of some of these lines.
+//! Lays out and draws the space-time diagram: one line for each event that passes the filters.
 
 use std::sync::Arc;
 
@@ -6,18 +6,18 @@ use hashslot_core::study::diagram::{Diagram, Order, Row, Sieve, Topic};
 use hashslot_core::words::Span;
 use yew::prelude::*;
 
-/// Heights in pixels: of the names of the lanes, and of a line.
+/// The heights of the lane header and of a line, in pixels.
 pub const HEAD: usize = 28;
 pub const ROW: usize = 24;
-/// Widths: of the times, and of the sentences.
+/// The widths of the time column and of the text column, in pixels.
 const TIMES: usize = 78;
 const WORDS: usize = 640;
 
 pub struct Chart {
     diagram: Arc<Diagram>,
-    /// The place in the diagram of the row on each line.
+    /// The index in the diagram of the row on each line.
     places: Vec<u32>,
-    /// The lanes in which there is something, in order.
+    /// The lanes that have visible events, in order.
     lanes: Vec<u16>,
     lane_width: usize,
 }
@@ -38,7 +38,7 @@ impl Chart {
         &self.diagram
     }
 
-    /// How many lines there are.
+    /// The number of lines.
     pub fn len(&self) -> usize {
         self.places.len()
     }
@@ -47,17 +47,18 @@ impl Chart {
         self.places.get(line).copied()
     }
 
-    /// The line of a row, or of the next one that is shown.
+    /// The line of the row with index `place`, or of the next visible row.
     pub fn line_of(&self, place: u32) -> usize {
         self.places.partition_point(|&other| other < place)
     }
 
-    /// The first line from a time on.
+    /// The first line at or after a time.
     pub fn line_at(&self, elapsed: Span) -> usize {
         self.places.partition_point(|&place| self.row(place).elapsed < elapsed)
     }
 
-    /// So many lines from one on; `orders` says how each row stands to the chosen one.
+    /// Draws `count` lines starting at `first`. `orders` gives each row's causal order relative to
+    /// the selected one.
     pub fn draw(&self, first: usize, count: usize, orders: Option<&[Order]>) -> Html {
         let (width, height) = (self.words_x() + WORDS, HEAD + count * ROW);
         let rails: String =
@@ -97,7 +98,8 @@ impl Chart {
             Some(Order::Concurrent) => ("concurrent", DOT),
         };
         let here = (self.x(row.lane) as f64, 0.0);
-        // An arrow belongs to its arrival, unless that is out of view.
+        // An arrow is drawn with its receive event, or with its send event if the former is out of
+        // view.
         let way = row.partner.and_then(|other| {
             let its_line = self.line_of(other);
             let there =
@@ -138,7 +140,7 @@ impl Chart {
     }
 }
 
-/// A line with a head, which ends just before its aim.
+/// The SVG path of an arrow that ends just before `to`.
 fn arrow(from: (f64, f64), to: (f64, f64)) -> String {
     let length = (to.0 - from.0).hypot(to.1 - from.1);
     let (dx, dy) = ((to.0 - from.0) / length, (to.1 - from.1) / length);

@@ -1,6 +1,6 @@
-//! The tab Messages: the run as a space-time diagram, with filters and one chosen event.
+//! The Messages tab: the run as a space-time diagram, with filters and one selected event.
 //!
-//! `scroll` knows which rows are in view, and `drawing` draws these and no others.
+//! The list is virtualized: only the rows in view are drawn.
 
 mod drawing;
 mod scroll;
@@ -51,7 +51,7 @@ struct Props {
     on_show: Callback<Span>,
 }
 
-/// One diagram; another run gets another component.
+/// The view of one diagram. A new run mounts a new instance.
 #[component]
 fn Drawn(Props { diagram, elapsed, on_show }: &Props) -> Html {
     let sieve = use_state_eq(Sieve::default);

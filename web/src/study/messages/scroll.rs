@@ -1,5 +1,5 @@
-//! The window on a diagram. An empty drawing as tall as all rows gives it its scroll bar, and the
-//! real one sticks to its top.
+//! The scrolling viewport of a diagram. An empty SVG as tall as all rows provides the scroll bar,
+//! and the visible rows stick to the top.
 
 use std::rc::Rc;
 
@@ -13,9 +13,9 @@ use crate::components::stage::use_size;
 #[derive(Properties)]
 pub struct Props {
     pub chart: Rc<Chart>,
-    /// By its place among all rows.
+    /// The selected row, as an index into all rows.
     pub chosen: Option<u32>,
-    /// The moment that the stage shows.
+    /// The simulated time shown on the stage.
     pub elapsed: Span,
     pub on_choose: Callback<u32>,
 }
@@ -72,7 +72,7 @@ pub fn Scroll(props: &Props) -> Html {
     }
 }
 
-/// Chooses the row that an event means, if it means one.
+/// A callback that selects the row that `row` derives from a DOM event, if any.
 fn choosing<E: 'static>(props: &Props, row: impl Fn(E) -> Option<u32> + 'static) -> Callback<E> {
     let on_choose = props.on_choose.clone();
     Callback::from(move |event| row(event).into_iter().for_each(|place| on_choose.emit(place)))

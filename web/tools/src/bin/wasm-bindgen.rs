@@ -1,4 +1,4 @@
-//! wasm-bindgen, with the options that wasm-pack gives it for the page.
+//! A minimal wasm-bindgen CLI, with only the options that wasm-pack passes for the web app.
 
 use std::path::PathBuf;
 
@@ -33,7 +33,7 @@ fn main() -> anyhow::Result<()> {
         .input_path(&args.input)
         .out_name(&args.out_name)
         .typescript(!args.no_typescript)
-        // No browser needs the names of functions.
+        // The browser does not need function names.
         .remove_name_section(true)
         .generate(&args.out_dir)
 }

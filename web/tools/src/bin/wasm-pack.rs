@@ -1,4 +1,4 @@
-//! wasm-pack, without its look for newer versions on the network.
+//! wasm-pack, without its online check for newer versions.
 
 use clap::Parser;
 use wasm_pack::{Cli, PBAR, command::run_wasm_pack};

@@ -1,4 +1,4 @@
-//! The clients layer: a card for each client, and what a node demands of its clients.
+//! The clients layer: a card for each client, and the access rules of each node.
 
 use hashslot_core::view::Truth;
 use hashslot_core::view::scene::{ClientCard, ClientRole, NodeScene};
@@ -12,9 +12,10 @@ use super::super::rows::{self, Kind, Row, Tone};
 use super::super::text::Font;
 use super::{Sources, counted, duration};
 
-/// A client card is never narrower than this; the clients that were used longest ago give way.
+/// The minimum width of a client card on a narrow and on a wide stage. The least recently used
+/// clients are left out to keep it.
 const WIDTH_MIN: [f64; 2] = [104.0, 170.0];
-/// A map with more runs than this is drawn without the rest.
+/// The maximum number of ranges drawn of a client's slot map.
 const RUNS_MAX: usize = 48;
 
 pub(super) fn access(scene: &NodeScene) -> Vec<Row> {
@@ -31,10 +32,10 @@ pub(super) fn access(scene: &NodeScene) -> Vec<Row> {
     [password, users, limit, address].into_iter().flatten().collect()
 }
 
-/// A client as it is drawn.
+/// The card of a client.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Client {
-    /// As messages name it.
+    /// The name by which messages refer to the client.
     pub id: String,
     pub area: Area,
     title: String,
@@ -55,7 +56,7 @@ pub fn cards(sources: &Sources, layout: &Layout, outside: Option<u32>) -> Vec<Cl
     }
     let room = (layout.clients.width() / WIDTH_MIN[usize::from(!layout.is_narrow())]).max(1.0);
     while shown.len() > room as usize {
-        // A client that was just created has not called yet.
+        // A client that was just created has not sent a command yet.
         let age = |index: &usize| {
             (*index + 1 == shown.len() && shown[*index].last_call == 0, shown[*index].last_call)
         };
@@ -79,7 +80,8 @@ pub fn cards(sources: &Sources, layout: &Layout, outside: Option<u32>) -> Vec<Cl
     shown.iter().zip(side_by_side(layout.clients, shown.len())).map(card).collect()
 }
 
-/// The title and the note. A card without room for `hidden` rows says the first one in its note.
+/// The title and the note of a client card. If no row fits, the note shows the most important of
+/// the `hidden` rows.
 fn heading(
     sources: &Sources,
     client: &ClientCard,

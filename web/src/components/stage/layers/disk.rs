@@ -1,4 +1,4 @@
-//! The disk layer: what a restart would find.
+//! The disk layer: the persisted files that a restart would load.
 
 use hashslot_core::view::scene::{File, NodeScene};
 use hashslot_core::view::{NodeOnStage, RoleOnStage, Truth};

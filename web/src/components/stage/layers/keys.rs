@@ -8,7 +8,7 @@ use hashslot_core::words::Layer;
 use super::super::rows::{Kind, Row, Tone};
 use super::{Sources, counted, duration};
 
-/// A longer value gives its room to the time to live.
+/// A value longer than this is left out to make room for the time to live.
 const VALUE_WITH_TTL_MAX: usize = 9;
 
 pub fn open_slots(scene: &NodeScene) -> impl Iterator<Item = Row> + '_ {
@@ -21,7 +21,7 @@ pub fn open_slots(scene: &NodeScene) -> impl Iterator<Item = Row> + '_ {
 }
 
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
-    // A stopped process has no memory. What it finds at its next start is on the disk layer.
+    // A stopped process has no keys in memory. The disk layer shows its persisted data.
     if node.truth == Truth::Gone {
         return Vec::new();
     }
@@ -52,7 +52,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     rows
 }
 
-/// `place` is 0 for the most relevant key.
+/// The row of one key. `place` is 0 for the most relevant key.
 fn chip(sources: &Sources, scene: &NodeScene, chip: &KeyChip, place: u8) -> Row {
     let is_used = sources.scene.focus.iter().any(|key| key.name == chip.name);
     let value = match chip.ttl {

@@ -1,5 +1,4 @@
-//! The rows of the messages layer: whom a node knows, while not all nodes know each other. The
-//! arrows are in `stage::messages`.
+//! The rows of the messages layer: each node's known peers, while not all nodes know each other.
 
 use hashslot_core::view::scene::NodeScene;
 use hashslot_core::view::{NodeOnStage, Truth};
@@ -11,7 +10,7 @@ use super::{Sources, counted, duration};
 
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let all = &sources.stage.nodes;
-    // Where membership is the subject, a complete table is worth saying too.
+    // If the lesson is about membership, show a complete node table too.
     let is_subject = !sources.layers.has(Layer::Opinions) && !sources.layers.has(Layer::Channels);
     let is_complete = scene.opinions.knows.len() + 1 >= all.len();
     if sources.stage.ring.is_empty()

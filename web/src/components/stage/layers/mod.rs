@@ -1,8 +1,7 @@
 //! The layers: each turns its view of the core into the rows of a card.
 //!
-//! A layer is quiet about what is normal. Ranks decide which rows stay on a full card: 0 to 9 for
-//! what is happening now, 10 to 19 for the keys and gauges of the lesson, 20 and above for the
-//! rest.
+//! A layer shows nothing for normal state. Ranks decide which rows stay on a full card: 0 to 9 for
+//! current activity, 10 to 19 for the keys and gauges of the lesson, 20 and above for the rest.
 
 mod channels;
 pub mod clients;
@@ -23,14 +22,14 @@ use super::rows::Row;
 pub use opinions::flag_name;
 pub use replication::link_state;
 
-/// What the layers read.
+/// The inputs of the layers.
 pub struct Sources<'a> {
     pub stage: &'a Stage,
     pub scene: &'a Scene,
     pub layers: Layers,
     pub staging: &'a Staging,
     pub cover: Option<&'a Cover>,
-    /// Where the lesson points.
+    /// The targets that the lesson highlights.
     pub sights: &'a [Sight],
     /// Whether replication links have no room for a label.
     pub is_narrow: bool,
@@ -69,7 +68,7 @@ impl Sources<'_> {
         rows
     }
 
-    /// `None` if the stage shows the beliefs of another node.
+    /// The actual process state of `node`; `None` if the stage shows another node's view.
     pub fn truth_of(&self, node: &NodeOnStage) -> Option<Truth> {
         self.stage.seen_by.is_none_or(|viewer| viewer == node.port).then_some(node.truth)
     }
@@ -97,7 +96,7 @@ fn counted(count: u64, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
-/// `0.4 s`, `12 s`, `5 min`: coarse enough that a card seldom changes.
+/// Formats a duration as `0.4 s`, `12 s` or `5 min`: coarse enough that a card seldom changes.
 pub fn duration(span: Span) -> String {
     match span.millis() {
         millis @ ..9_950 if millis.div_ceil(100) % 10 != 0 => {

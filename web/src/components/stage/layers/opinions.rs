@@ -28,7 +28,8 @@ fn tone(opinion: Opinion) -> Option<Tone> {
     }
 }
 
-/// What a card says whichever layers are on: how the others flag the node, and whether it serves.
+/// The rows shown regardless of the active layers: how other nodes flag this one, and whether it
+/// serves keys.
 pub fn state(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     let mut rows = Vec::from_iter(verdict(sources, node));
     if sources.truth_of(node) != Some(Truth::Running) {
@@ -55,7 +56,7 @@ pub fn state(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
 }
 
 fn verdict(sources: &Sources, node: &NodeOnStage) -> Option<Row> {
-    // A node that flags most others is cut off itself, and says so on its own card.
+    // A node that flags most others is itself isolated; its flags appear only on its own card.
     let all = &sources.stage.nodes;
     let flags = |node: &NodeOnStage, by: u16| {
         node.opinions.iter().any(|it| it.by == by && tone(it.opinion).is_some())
@@ -77,7 +78,7 @@ fn verdict(sources: &Sources, node: &NodeOnStage) -> Option<Row> {
     let who = if sources.stage.ring.is_empty() { "Sentinels" } else { "masters" };
     let text = match (sources.stage.seen_by, agree) {
         (Some(viewer), _) => format!("{name}, says {viewer}"),
-        // The masters of today are not those that agreed.
+        // The current masters are not the ones that agreed on the FAIL.
         _ if tone == Tone::Bad && !voters.contains(&node.port) && who == "masters" => {
             format!("marked as {name}")
         }

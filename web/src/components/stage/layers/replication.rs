@@ -14,7 +14,7 @@ pub fn link_state(sources: &Sources, node: &NodeOnStage) -> Option<(String, Tone
     let is_cut =
         sources.stage.faults.iter().any(|it| it.is_cut && (it.from, it.to) == (master, node.port));
     let is_cut = is_cut && sources.stage.seen_by.is_none();
-    // The lag would tell what the covered key holds.
+    // The lag would give away the value of the hidden key.
     let is_covered = sources.cover_of(node.port).is_some();
     let (text, tone) = match (replication.link?, replication.resync) {
         _ if node.truth == Truth::Gone => ("link down".to_owned(), Tone::Bad),
@@ -35,7 +35,8 @@ pub fn link_state(sources: &Sources, node: &NodeOnStage) -> Option<(String, Tone
     Some(if is_cut { (format!("cut, {text}"), Tone::Bad) } else { (text, tone) })
 }
 
-/// What a card says whichever layers are on.
+/// The replication rows shown regardless of the active layers: paused writes and, on a narrow
+/// stage, the link state.
 pub fn state(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     if node.truth == Truth::Gone {
         return Vec::new();
@@ -58,7 +59,7 @@ pub fn state(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Ro
 }
 
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
-    // An idle shard only counts pings.
+    // The offset of an idle shard only counts pings.
     if node.truth == Truth::Gone || scene.keys.count == 0 {
         return Vec::new();
     }
