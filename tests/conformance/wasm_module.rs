@@ -1,5 +1,5 @@
-//! The simulator compiles to a wasm module without imports, so it can read no clock and no random
-//! numbers; and there it plays the same runs.
+//! The simulator compiles to a wasm module without imports, so it cannot read a clock or entropy,
+//! and it produces the same digests there.
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -23,7 +23,7 @@ fn a_wasm_module_without_imports_plays_the_same_run() {
     assert!(differ.is_empty(), "native and wasm: {differ:#?}");
 }
 
-/// Builds the scripts' player for wasm; where the module is.
+/// Builds the script player for wasm and returns the module's path.
 fn build_module() -> PathBuf {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
     let target = Path::new(env!("CARGO_TARGET_TMPDIR")).parent().unwrap();
@@ -39,8 +39,8 @@ fn build_module() -> PathBuf {
     target.join("wasm32-unknown-unknown/web/hashslot_digest.wasm")
 }
 
-/// The digests of runs that Node plays in the module, or what a panic said there; `None`, said
-/// plainly, if Node is not here.
+/// Runs the scripts in the wasm module under Node and returns each digest or panic message. Returns
+/// `None` and reports a skip if Node is not installed.
 fn digests_in_wasm(scripts: &[Found]) -> Option<Vec<String>> {
     let player = Path::new(env!("CARGO_MANIFEST_DIR")).join("conformance/wasm_module.mjs");
     let mut node = Command::new("node");

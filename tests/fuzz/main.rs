@@ -1,4 +1,4 @@
-//! One fuzzer for all targets: `HASHSLOT_FUZZ` names the one that is fed (`hashslot_tests::fuzz`).
+//! One fuzzer binary for all targets; `HASHSLOT_FUZZ` selects a target of `hashslot_tests::fuzz`.
 
 #![no_main]
 

@@ -1,8 +1,8 @@
 //! One test for each golden script and each built-in lesson.
 //!
-//! A script must print what its file says (the format is in `digest/src/lib.rs`). Scripts and
-//! lessons must also end with the digest in `digests.txt`, which lists them all: a refactoring
-//! changes no digest, and a script cannot go missing. `UPDATE_GOLDEN=1` rewrites both.
+//! A script must print the output in its file (the crate `hashslot_digest` describes the format).
+//! Scripts and lessons must also end with the digest in `digests.txt`, which lists them all: a
+//! refactoring changes no digest, and a script cannot go missing. `UPDATE_GOLDEN=1` rewrites both.
 
 #![allow(clippy::unwrap_used)]
 
@@ -51,7 +51,7 @@ fn is_updating() -> bool {
     env::var_os("UPDATE_GOLDEN").is_some()
 }
 
-/// A test that plays a run and compares its digest.
+/// Creates a test that runs `play` and compares the resulting digest.
 fn trial(name: String, play: impl FnOnce() -> Result<u64, Failed> + Send + 'static) -> Trial {
     Trial::test(name.clone(), move || {
         let digest = format!("{:016x}", play()?);

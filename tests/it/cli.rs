@@ -1,7 +1,7 @@
-//! The binary as a person and a program meet it: what it prints, and the code that it ends with.
+//! Tests of the CLI binary: its output and its exit codes.
 //!
-//! Lines for the shell are in `cli/*.in`, what must come out in `cli/*.txt`. To write the golden
-//! files anew, run the tests with `UPDATE_GOLDEN=1` and read the difference.
+//! Shell input is in `cli/*.in` and the expected output in `cli/*.txt`. To regenerate the golden
+//! files, run the tests with `UPDATE_GOLDEN=1` and review the diff.
 
 use std::fs;
 use std::io::Write;
@@ -13,10 +13,10 @@ use hashslot_tests::binary;
 use hashslot_tests::wait::TIMEOUT;
 use serde_json::Value;
 
-/// A folder that is empty, for one test.
+/// Creates an empty folder for one test.
 fn folder(name: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
-    // It is there if the test ran before.
+    // The folder exists if the test ran before.
     let _ = fs::remove_dir_all(&folder);
     fs::create_dir_all(&folder).unwrap();
     folder
@@ -26,7 +26,7 @@ fn here() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// Runs the binary in a folder with lines for its standard input.
+/// Runs the binary in `folder` with `input` on stdin.
 fn hashslot(folder: &Path, args: &[&str], input: &str) -> Output {
     let mut process = Command::new(binary())
         .args(args)
@@ -36,7 +36,7 @@ fn hashslot(folder: &Path, args: &[&str], input: &str) -> Output {
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
-    // A command that reads nothing may be gone before it is told anything.
+    // A command that reads no input may exit before the write.
     let _ = process.stdin.take().unwrap().write_all(input.as_bytes());
     process.wait_with_output().unwrap()
 }
@@ -191,7 +191,7 @@ fn the_shell_says_what_would_have_been_right() {
     let output = hashslot(&folder("wrong"), &["shell"], &lines);
     assert_eq!(code(&output), 1, "a script with a wrong line fails");
     let shown = text(&output.stdout);
-    // What the system says about a file that is not there differs between systems.
+    // The OS error text for a missing file differs between platforms.
     let line = |line: &str| match line.split_once(" cannot be read: ") {
         Some((before, _)) => format!("{before} cannot be read: ...\n"),
         None => format!("{line}\n"),
@@ -284,7 +284,8 @@ fn one_leaves_the_shell_as_one_leaves_any_other() {
     }
 }
 
-/// What a command says that must refuse its line. One that begins to serve is ended.
+/// Runs a command line that must be rejected with exit code 2 and returns its stderr. A process
+/// that keeps running is killed after a timeout.
 fn refused(folder: &Path, line: &str) -> String {
     let mut process = Command::new(binary())
         .args(line.split(' '))
@@ -298,7 +299,7 @@ fn refused(folder: &Path, line: &str) -> String {
     while process.try_wait().unwrap().is_none() && begun.elapsed() < TIMEOUT {
         std::thread::sleep(Duration::from_millis(10));
     }
-    // It has ended already, if all is well.
+    // The process has normally exited already.
     let _ = process.kill();
     let output = process.wait_with_output().unwrap();
     let said = text(&output.stderr);
@@ -306,8 +307,8 @@ fn refused(folder: &Path, line: &str) -> String {
     said
 }
 
-/// Every pair of options that contradict each other, or of which one would do nothing. Both are
-/// named. A command without such a pair has no row: `slot`, `clean` and `completion`.
+/// Covers every pair of options that conflict, or of which one would have no effect; the error must
+/// name both. `slot`, `clean` and `completion` have no such pair.
 #[test]
 fn options_that_do_not_go_together_are_refused_by_their_names() {
     let folder = folder("options");

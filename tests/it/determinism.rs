@@ -1,12 +1,12 @@
-//! A run is its setup and its script: however and wherever it is played, it is the same run.
+//! Determinism: a run depends only on its setup and its script, however and wherever it is played.
 //!
-//! For every golden script the digest is the same when it is played again, when one goes back to
-//! any moment from a checkpoint, without a trace, and after it was saved and read. The same
-//! holds for a run with external clients. `e2e/browser/digests.rs` compares with the page.
+//! For every golden script the digest is the same on a second run, after seeking to any time from a
+//! checkpoint, without a trace, and after saving and loading. The same holds for a run with
+//! external clients. The browser tests compare with the web app.
 //!
-//! Without a full trace, the world exchanges heartbeats for calm nodes (`world::lull`). That this
-//! is the same run is shown for all golden scripts, and for clusters of many kinds, each beside one
-//! without lulls, moment by moment.
+//! Without a full trace, the world fast-forwards the heartbeats of quiescent nodes. This is shown
+//! to give the same run for all golden scripts, and for many random clusters, each compared step by
+//! step with a copy that does not fast-forward.
 
 use std::fmt::Write as _;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -18,14 +18,14 @@ use hashslot_core::world::{Level, Setup, Trace, World};
 use hashslot_tests::scripts::{Found, each, runs};
 use hashslot_tests::seeds;
 
-/// How many moments of each run are sought.
+/// The number of seek targets per run.
 const MOMENTS: u64 = 12;
 
 fn play(found: &Found) -> Session {
     hashslot_digest::session(&found.name, &found.source).unwrap()
 }
 
-/// Each run that fails the check, by name.
+/// The names of the runs that fail `check`.
 fn failing(check: impl Fn(&Found) -> bool + Sync) -> Vec<String> {
     let scripts = runs();
     let passed = each(&scripts, check);
@@ -39,7 +39,7 @@ fn the_same_script_twice_is_the_same_run() {
     assert!(failed.is_empty(), "{failed:?}");
 }
 
-/// Moments of a run, in an order that jumps to and fro.
+/// Random times within a run, unsorted so that seeks go in both directions.
 fn moments(session: &Session, name: &str) -> Vec<Time> {
     let begin = session.world().origin();
     let length = session.ends_at().since(begin).micros();
@@ -47,7 +47,8 @@ fn moments(session: &Session, name: &str) -> Vec<Time> {
     (0..MOMENTS).map(|_| begin + Span::from_micros(dice.below(length + 1))).collect()
 }
 
-/// The digests of a run at these moments, played from its founding without checkpoints or trace.
+/// The digests of a run at the times `at`, played from cluster creation without checkpoints or
+/// trace.
 fn straight(session: &Session, at: &[Time]) -> Vec<u64> {
     let mut order: Vec<usize> = (0..at.len()).collect();
     order.sort_by_key(|&index| at[index]);
@@ -97,7 +98,7 @@ fn the_trace_does_not_change_the_run() {
     assert!(had_lulls > 100, "only {had_lulls} runs had lulls");
 }
 
-/// What somebody does now and then; most of the time it is nothing.
+/// Steps from which the fast-forward test samples; in half of its rounds it applies none.
 const DEEDS: [&str; 18] = [
     "$ run 0s",
     "$ run 1us",
@@ -119,7 +120,7 @@ const DEEDS: [&str; 18] = [
     "$ config 7000 cluster-announce-port 7001",
 ];
 
-/// A cluster of a kind that follows from the seed.
+/// Creates a cluster with a random size, timeouts and network delay.
 fn some_cluster(seed: u64, dice: &mut Dice) -> World {
     let mut one_of = |some: &[u64]| some[dice.below(some.len() as u64) as usize];
     let mut setup = Setup { seed, ..Setup::default() };
@@ -132,7 +133,7 @@ fn some_cluster(seed: u64, dice: &mut Dice) -> World {
     World::formed(setup)
 }
 
-/// All that its nodes show of themselves and others.
+/// Dumps the observable state: the digest, and each node's INFO, CLUSTER replies and view.
 fn shown(world: &mut World) -> String {
     let actors: Vec<_> = world.servers().map(|(actor, _, _)| actor).collect();
     let calls: [&[&[u8]]; 4] =

@@ -1,4 +1,4 @@
-//! What the documents name exists: the folders of scripts, the files, the links between pages.
+//! Checks that the script folders, files and pages that the documentation refers to exist.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -26,7 +26,7 @@ fn pages() -> Vec<PathBuf> {
     pages
 }
 
-/// What stands between each `before` and the next `after`.
+/// The substrings between each `before` and the next `after`.
 fn between<'a>(text: &'a str, before: &'a str, after: char) -> impl Iterator<Item = &'a str> {
     text.split(before).skip(1).filter_map(move |rest| rest.split(after).next())
 }
@@ -44,14 +44,14 @@ fn evidence_names_folders_of_scripts_that_exist() {
     }
 }
 
-/// The cells of each row of the tables of evidence, from `checked by` on.
+/// The cells of each row of the evidence tables, from the `checked by` column on.
 fn checks(text: &str) -> impl Iterator<Item = &str> {
     let rules = text.lines().filter(|line| line.starts_with('|') && line.matches('|').count() >= 4);
     rules.filter_map(|row| row.splitn(3, '|').nth(2))
 }
 
-/// Whether a name in the table stands for something that is there: a folder of golden scripts, a
-/// recorded transcript, a file of tests, or a source file with tests at its end.
+/// Whether a name in the evidence table exists: a folder of golden scripts, a recorded transcript,
+/// a test file, or a source file with unit tests.
 fn is_there(name: &str) -> bool {
     if let Some(transcript) = name.strip_prefix("transcripts/") {
         return root().join(format!("tests/transcripts/{transcript}.txt")).is_file();
@@ -79,7 +79,7 @@ fn evidence_names_tests_and_transcripts_that_exist() {
     assert!(!is_there("tests/it/nothing.rs"));
 }
 
-/// The names of the rules on a page: the first cells of the tables whose head begins with `rule`.
+/// The rule names on a page: the first cells of the tables whose header starts with `rule`.
 fn rules(text: &str) -> Vec<&str> {
     let tables = text.split("\n| rule |").skip(1);
     let rows =
@@ -118,7 +118,7 @@ fn links_between_pages_lead_somewhere() {
     }
 }
 
-/// With `UPDATE_GOLDEN=1` it writes the page anew.
+/// Compares the lesson table in `docs/README.md` with each lesson's front matter.
 #[test]
 fn the_list_of_lessons_says_what_the_lessons_say() {
     let text = read(&root().join("docs/README.md"));

@@ -1,6 +1,6 @@
-//! Every template of the English sentences is used, and with exactly the fields that it names.
+//! Every English sentence template is used, with exactly the fields that it names.
 //!
-//! Most of them are said in the golden scripts; what none of those says is built by hand here.
+//! The golden scripts produce most sentences; events for the rest are built by hand here.
 
 use std::collections::BTreeSet;
 use std::net::{Ipv4Addr, SocketAddrV4};
@@ -17,13 +17,13 @@ use hashslot_core::world::hazard::{Hazard, LostHow};
 use hashslot_digest::Script;
 use hashslot_tests::scripts::{Found, each, scripts};
 
-/// The names in braces.
+/// The `{field}` names in a template.
 fn fields_of(template: &str) -> BTreeSet<&str> {
     let pieces = template.split('{').skip(1);
     pieces.map(|piece| piece.split_once('}').unwrap().0).collect()
 }
 
-/// What is wrong with a sentence, if anything is.
+/// Describes a missing template or a mismatch of fields; `None` if the sentence is valid.
 fn mistake(sentence: &Sentence) -> Option<String> {
     let Some(template) = english::template(&sentence.key) else {
         return Some(format!("there is no template {}", sentence.key));
@@ -34,7 +34,7 @@ fn mistake(sentence: &Sentence) -> Option<String> {
     (!is_exact).then(|| format!("{} is given {given:?} for {template:?}", sentence.key))
 }
 
-/// The sentences of a script's whole trace, one for each template.
+/// The sentences of a script's trace: one per template, plus all invalid ones.
 fn said_in(found: &Found) -> Vec<Sentence> {
     let played = Script::parse(&found.name, &found.source).unwrap().play();
     let session = played.player.session();
@@ -50,7 +50,7 @@ fn id() -> NodeId {
     NodeId::parse(&[b'a'; 40]).unwrap()
 }
 
-/// What is too rare for a script.
+/// Facts that no golden script produces.
 fn rare_facts() -> Vec<Fact> {
     let (peer, to, from, of, about, master) = (id(), id(), id(), id(), id(), id());
     let addr = Addr::loopback(7001);

@@ -1,14 +1,14 @@
-//! Random faults on nine nodes for a virtual minute, while slots are moved and failovers planned,
-//! then a minute of peace: what must never happen does not, whatever the seed, and in the end all
-//! nodes agree. What may happen does: some seed reaches each way in which a hazard comes true.
+//! Randomized fault injection on nine nodes: one simulated minute of faults, slot migrations and
+//! manual failovers, then one minute without faults. No seed may violate an invariant, and all
+//! nodes must agree at the end. Each variant of each hazard must be reached by some seed.
 //!
-//! `make test` plays 250 seeds, `make conformance` 1,000, and `make soak` 10,000. That each
-//! claim is able to fail is shown in `core/src/explore/tests.rs`, with rules broken on purpose.
+//! `make test` runs 250 seeds, `make conformance` 1,000, and `make soak` 10,000. The unit tests of
+//! `explore` show, with deliberately broken rules, that each invariant can fail.
 
 use hashslot_core::explore::{Run, Summary, explore, setup};
 use hashslot_tests::seeds;
 
-/// Slots are lost (see `explore::play`) in at most one of so many runs.
+/// At most one in this many runs may lose slots (see `explore::play`).
 const LOSES_SLOTS_ONE_IN: u64 = 1_000;
 
 #[test]
@@ -35,7 +35,7 @@ fn no_seed_of_random_faults_breaks_an_invariant() {
     }
 }
 
-/// Whether a run reached the way at this place among the hazards.
+/// Whether a run reached the hazard variant at index `place`.
 fn reaches(run: &Run, place: usize) -> bool {
     run.hazards.get(place).is_some_and(|&(_, count)| count > 0)
 }

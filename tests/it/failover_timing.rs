@@ -1,9 +1,10 @@
-//! The time from a master's death to its replica's promotion, against the real server.
+//! Compares the time from a master's death to its replica's promotion with measurements of real
+//! Redis.
 //!
-//! The real figures: 40 trials on redis-server 7.0.15 (3+3 nodes, node-timeout 2000 ms) took 3,213
-//! ms at the 5th percentile, 3,857 at the median and 4,603 at the 95th; the medians of the phases
-//! are those of 10 trials in which each was watched. With node-timeout 1000 ms there were 70
-//! trials, one after the other on one cluster: each kill after the last victim was back in step.
+//! The measurements: 40 trials on redis-server 7.0.15 (3+3 nodes, node-timeout 2000 ms) took 3,213
+//! ms at the 5th percentile, 3,857 at the median and 4,603 at the 95th. The phase medians come from
+//! 10 trials in which each phase was observed. With node-timeout 1000 ms, 70 trials ran in sequence
+//! on one cluster, each kill after the previous victim had resynchronized.
 
 use hashslot_core::node::Version;
 use hashslot_tests::seeds;

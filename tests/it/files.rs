@@ -1,4 +1,5 @@
-//! Files as people save them are read as the clean ones, and what is in them is never lost.
+//! Input files in any common encoding or line-ending style are read like clean UTF-8, and their
+//! content is never lost.
 
 use std::fs;
 use std::io::Write;
@@ -47,16 +48,16 @@ $ cut 7000 -> 7001
 $ run 1s
 ";
 
-/// A folder that is empty, for one test.
+/// Creates an empty folder for one test.
 fn folder(name: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("files").join(name);
-    // It is there if the test ran before.
+    // The folder exists if the test ran before.
     let _ = fs::remove_dir_all(&folder);
     fs::create_dir_all(&folder).unwrap();
     folder
 }
 
-/// Runs the binary in a folder: its exit code, and all that it said.
+/// Runs the binary in `folder` and returns its exit code and its combined stdout and stderr.
 fn hashslot(folder: &Path, args: &[&str], input: &[u8]) -> (i32, String) {
     let mut process = Command::new(binary())
         .args(args)
@@ -66,7 +67,7 @@ fn hashslot(folder: &Path, args: &[&str], input: &[u8]) -> (i32, String) {
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
-    // A command that reads nothing may be gone before it is told anything.
+    // A command that reads no input may exit before the write.
     let _ = process.stdin.take().unwrap().write_all(input);
     let output = process.wait_with_output().unwrap();
     let said = [output.stdout, output.stderr].concat();
@@ -77,7 +78,7 @@ fn utf16(text: &str, to_bytes: fn(u16) -> [u8; 2]) -> Vec<u8> {
     text.encode_utf16().flat_map(to_bytes).collect()
 }
 
-/// A text as editors save it that change nothing but the bytes.
+/// The text in each supported encoding and line-ending style.
 fn forms(text: &str) -> Vec<(&'static str, Vec<u8>)> {
     let marked = format!("\u{feff}{text}");
     let mut windows = Vec::new();
@@ -100,7 +101,7 @@ fn forms(text: &str) -> Vec<(&'static str, Vec<u8>)> {
     ]
 }
 
-/// The same with changes that nobody sees.
+/// The results of `forms`, plus variants with invisible or typographic changes.
 fn variants(text: &str) -> Vec<(&'static str, Vec<u8>)> {
     let mut variants = forms(text);
     let word = |text: &str| {
@@ -215,7 +216,7 @@ fn an_update_takes_no_text_for_output() {
     }
 }
 
-/// A session of `redis-cli` that was pasted into a lesson keeps its commands.
+/// A `redis-cli` session pasted into a lesson keeps its commands.
 #[test]
 fn an_update_understands_what_was_pasted_from_redis_cli() {
     let folder = folder("pasted");
@@ -229,7 +230,7 @@ fn an_update_understands_what_was_pasted_from_redis_cli() {
         let updated = fs::read_to_string(folder.join("mine.md")).unwrap();
         assert_eq!(updated, format!("{front}```lab\n{}```\n", pasted.replace("KO", "OK")));
     }
-    // The redirect tells that it was `redis-cli -c`.
+    // The redirect line identifies a `redis-cli -c` session.
     let pasted = "127.0.0.1:7000> SET user:1 bob\n\
         -> Redirected to slot [10778] located at 127.0.0.1:7001\nOK\n\
         127.0.0.1:7001> GET user:1\n\"bob\"\n";
@@ -248,7 +249,7 @@ fn a_file_that_is_no_run_is_not_replaced_by_one() {
     assert_eq!(fs::read_to_string(folder.join("mine.md")).unwrap(), LESSON);
 }
 
-/// A limit on the length of files ends a process that writes, as a full disk or a crash would.
+/// A file size limit kills the writing process, as a full disk or a crash would.
 #[cfg(unix)]
 #[test]
 fn a_file_that_cannot_be_written_whole_stays_as_it_was() {

@@ -1,10 +1,10 @@
-//! What the fuzzers have kept: none of it does harm.
+//! Regression tests for the fuzz corpus: no stored input, and no mutation of one, may panic.
 
 use hashslot_tests::fuzz::mutate::mutate;
 use hashslot_tests::fuzz::{TARGETS, corpus};
 use hashslot_tests::seeds;
 
-/// So many inputs for each target, if no other number is asked for.
+/// The default number of mutated inputs per target.
 const CASES: u64 = 3_000;
 
 #[test]
@@ -19,7 +19,7 @@ fn kept_inputs_do_no_harm() {
     }
 }
 
-/// As often as there are seeds, every input being named by its own.
+/// Each input is derived from a seed, which a failure reports.
 #[test]
 fn inputs_like_the_kept_ones_do_no_harm() {
     for (target, feed) in TARGETS {

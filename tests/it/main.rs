@@ -32,7 +32,7 @@ mod trust;
 
 use proptest::test_runner::{Config, RngSeed};
 
-/// The same cases in every run. `HASHSLOT_SEEDS` sets their number.
+/// A proptest config with a fixed seed. `HASHSLOT_SEEDS` sets the number of cases.
 fn fixed_seed() -> Config {
     let cases = hashslot_tests::seeds::count(256) as u32;
     Config { cases, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..Config::default() }

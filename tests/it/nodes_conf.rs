@@ -1,10 +1,10 @@
-//! nodes.conf: what is written is what is read, whatever a node may know.
+//! Property tests for nodes.conf: any valid file round-trips, and no input makes the parser panic.
 
 use hashslot_core::node::Durable;
 use proptest::prelude::*;
 
-/// What a line says beside its id: flags, whether a master is named, times and epoch, whether it is
-/// linked, and the pieces of slots of this node among all pieces.
+/// The fields of a node's line after its ID: flags, whether it has a master, ping and pong times
+/// and epoch, link state, and which slot chunks it owns.
 type Line = (usize, bool, (u64, u64, u64), bool, Vec<bool>);
 
 const FLAGS: [&str; 6] =
@@ -18,7 +18,7 @@ fn any_line() -> impl Strategy<Value = Line> {
     (0..FLAGS.len(), any::<bool>(), times, any::<bool>(), pieces)
 }
 
-/// Runs of slots that do not touch, so that each stands alone in the text.
+/// Formats the owned chunks as non-adjacent slot ranges, so that they are not merged.
 fn ranges(pieces: &[bool]) -> String {
     let own = pieces.iter().enumerate().filter(|(_, own)| **own);
     own.map(|(piece, _)| {

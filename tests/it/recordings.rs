@@ -1,4 +1,4 @@
-//! The simulator beside recordings of a real cluster. `make conformance` renews them.
+//! Compares the simulator with recordings of a real cluster. `make conformance` updates them.
 
 use std::fs;
 
@@ -32,7 +32,7 @@ fn few_steps_are_marked_as_different() {
     assert!(marked.count() <= 5);
 }
 
-/// The steps that wait, and those that differ, as rows of a table.
+/// EVIDENCE.md must have a table row for each step that is marked as waiting or as different.
 #[test]
 fn what_is_not_compared_is_listed() {
     let text = fs::read_to_string(root().join("tests/EVIDENCE.md")).expect("it is there");

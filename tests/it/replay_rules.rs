@@ -1,4 +1,4 @@
-//! Every rule that a report may name stands in `docs/FIDELITY.md`.
+//! Every rule that a replay report can name appears in `docs/FIDELITY.md`.
 
 use std::fs;
 use std::path::Path;

@@ -1,5 +1,5 @@
-//! A made-up class: thirty students play a lesson in the lab and save it, and `hashslot results`
-//! reads what they did. Each can get a variant of the lesson.
+//! A simulated class: thirty students play a lesson and save it, and `hashslot results` reports on
+//! their files. Also covers per-student lesson variants.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -14,7 +14,7 @@ use serde_json::Value;
 const LESSON: &str = "hash-slots";
 const STUDENTS: usize = 30;
 
-/// What a student must be credited with.
+/// The expected score of one student.
 #[derive(Debug, Default, PartialEq)]
 struct Credit {
     answered: usize,
@@ -36,8 +36,8 @@ impl Student {
         }
     }
 
-    /// Plays the lesson; every student answers in a way of their own, and stops after so many
-    /// questions. What they have saved in the end.
+    /// Plays the lesson as student `number`, stopping after `questions_max` answers. Returns the
+    /// saved link and the expected score.
     fn play(number: usize, questions_max: usize) -> (String, Credit) {
         let mut student = Student(Lab::new());
         let opened = student.ask(Ask::Open { lesson: LESSON.to_owned() });
@@ -121,7 +121,7 @@ fn a_class_gets_what_it_has_earned() {
     for number in 0..STUDENTS {
         let questions_max = if number % 5 == 4 { 2 } else { usize::MAX };
         let (saved, credit) = Student::play(number, questions_max);
-        // A platform hands out one folder for each student.
+        // A learning platform exports one folder per student.
         let own = folder.join(format!("student {number:02}"));
         fs::create_dir(&own).unwrap();
         fs::write(own.join("hashslot.lab"), saved).unwrap();
@@ -169,7 +169,7 @@ fn a_file_that_was_changed_is_found() {
     assert_eq!(nothing.status.code(), Some(2), "{}", text(&nothing.stdout));
 }
 
-/// The second row needs another slot and another node in the answers.
+/// A lesson with two variants; the second has a different slot and node in its answers.
 const VARIED: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: Where?\nabout: A\nminutes: 1\n\
 misconception: M\nvariants: |\n  user:1, 10778, 7001\n  cart:2, 13807, 7002\n\
 cluster: { masters: 3, replicas: 0, node-timeout: 5s, seed: 1 }\n---\n\n\

@@ -1,4 +1,4 @@
-//! What the command line tells of runs: events, odds, and what a failure costs.
+//! The CLI's analyses of runs: `events`, `odds` and `sweep`.
 
 use std::collections::BTreeMap;
 use std::process::{Command, Output};
@@ -48,7 +48,8 @@ fn events_are_written_for_other_programs() {
     assert!(diagram.starts_with("sequenceDiagram\n    participant n0 as 7000\n"), "{diagram}");
     assert!(diagram.contains(": FAIL\n") && diagram.contains(": AUTH-REQ\n"), "{diagram}");
 
-    // Each clock of a node is above its last one; and who hears of something knows who said it.
+    // A node's own vector clock entry increases with each event, and a receiver's clock includes
+    // the sender.
     let log = events("shiviz");
     let log = log.strip_prefix("(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)\n\n").unwrap();
     let mut last: BTreeMap<&str, u64> = BTreeMap::new();

@@ -1,4 +1,4 @@
-//! Sentinels under random faults: no epoch has two leaders, and in the end all agree.
+//! Sentinels under random faults: no epoch has two leaders, and all agree at the end.
 
 use std::collections::BTreeMap;
 
@@ -38,7 +38,7 @@ fn steps(seed: u64, nodes: u64) -> Vec<String> {
     steps
 }
 
-/// How many elections were won.
+/// Runs one seed and returns the number of elections won.
 fn play(seed: u64) -> usize {
     let mut setup = Setup { seed, ..Setup::default() }.with_sentinels(2, 3 + seed as u16 % 3);
     setup.config.node_timeout_ms = 1_000;

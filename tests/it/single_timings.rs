@@ -1,9 +1,10 @@
-//! The single figures: how long what people and nodes do takes, against the real server.
+//! Compares the durations of cluster operations with single measurements of real Redis.
 //!
-//! The real figures were read once from redis-server 7.0.15 on loopback, node-timeout 2000 ms, by
-//! clients that asked every few milliseconds. A simulated figure is the median of many seeds, each
-//! begun at another moment. It must be within 15 % of the real one, or, since a single reading lies
-//! anywhere in a tick, within one tick; the rows that no tick decides are held to a few ms.
+//! The real values were measured once on redis-server 7.0.15 on loopback, node-timeout 2000 ms, by
+//! clients polling every few milliseconds. A simulated value is the median over many seeds, each
+//! starting at a different time. It must be within 15 % of the real value or, since a single
+//! measurement can fall anywhere in a cron period, within one period. Cases that do not depend on
+//! the cron must match to a few ms.
 
 use hashslot_core::node::{Fact, Health, ReplicaReason};
 use hashslot_core::words::{Dice, Span, Time};
@@ -15,11 +16,11 @@ use hashslot_tests::seeds;
 const SEEDS: u64 = 50;
 const TICK_MS: u64 = 100;
 
-/// What is measured: how, and how long it took on the real server.
+/// One timed operation: how to measure it, and its duration on real Redis.
 struct Row {
     name: &'static str,
     real_ms: u64,
-    /// How far off it may be besides 15 %, in ms.
+    /// The absolute tolerance in ms, used if it exceeds 15 %.
     slack_ms: u64,
     measure: fn(&mut Run) -> Option<u64>,
 }
@@ -114,7 +115,8 @@ const ROWS: &[Row] = &[
 
 const OTHERS: [u16; 5] = [7001, 7002, 7003, 7004, 7005];
 
-/// Another replica for 7000, which then has two; the only replica of 7001 dies.
+/// Gives 7000 a second replica, kills the only replica of 7001, and measures the time until a
+/// replica migrates.
 fn replica_migration(run: &mut Run) -> Option<u64> {
     run.step("$ add node 7006");
     run.step("7006> CLUSTER MEET 127.0.0.1 7000");
@@ -134,18 +136,19 @@ fn forgotten_node_returns(run: &mut Run) -> Option<u64> {
     run.first(7000, |fact| matches!(fact, Fact::PeerLearned { .. }))
 }
 
-/// All others stand still, and go on three seconds after 7000 noticed.
+/// Pauses all other nodes until about three seconds after 7000 notices, and measures the time until
+/// its state is `fail`.
 fn isolated_master_stops(run: &mut Run) -> Option<u64> {
     run.begin_all(&OTHERS.map(|port| format!("$ pause {port}")));
     run.pass(5_900);
     run.first(7000, |fact| matches!(fact, Fact::StateChanged { to: Health::Fail, .. }))
 }
 
-/// One seed's cluster of three masters and three replicas, and its trace.
+/// A cluster of three masters and three replicas for one seed, with its trace.
 struct Run {
     world: World,
     trace: Trace,
-    /// When what is measured began: the time, and the place in the trace.
+    /// The start of the measurement: its time and its position in the trace.
     begun: (Time, usize),
 }
 
@@ -175,7 +178,7 @@ impl Run {
         self.world.apply(&step, &mut self.trace);
     }
 
-    /// What is measured begins with this step.
+    /// Starts the measurement and applies this step.
     fn begin(&mut self, line: &str) {
         self.begun = (self.world.now(), self.trace.len());
         self.step(line);
@@ -186,7 +189,8 @@ impl Run {
         lines.iter().for_each(|line| self.step(line));
     }
 
-    /// How long after the beginning a node first noticed this, in ms.
+    /// The time in ms from the start of the measurement to the node's first fact that matches
+    /// `found`.
     fn first(&self, port: u16, found: impl Fn(&Fact) -> bool) -> Option<u64> {
         let (at, place) = self.begun;
         let owner = self.world.find(Port::new(port)?)?;
@@ -208,7 +212,7 @@ impl Run {
     }
 }
 
-/// What is wrong with a row, if anything is.
+/// Measures a case and describes its deviation; `None` if it is within tolerance.
 fn judge(row: &Row) -> Option<String> {
     let mut times = seeds::play(SEEDS, |seed| {
         let measured = (row.measure)(&mut Run::new(seed));

@@ -1,4 +1,5 @@
-//! The grammar of steps: what is printed is read back, for any bytes; nothing makes it panic.
+//! Property tests of the step grammar: printing and parsing round-trip for any bytes, and no input
+//! causes a panic.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +20,7 @@ fn any_span() -> impl Strategy<Value = Span> {
     (0..3_000_000_000_000u64).prop_map(Span::from_micros)
 }
 
-/// As long as one line may let time pass.
+/// A duration up to the maximum that one step may run.
 fn any_run() -> impl Strategy<Value = Span> {
     (0..=Step::RUN_MAX.micros()).prop_map(Span::from_micros)
 }
@@ -48,13 +49,13 @@ fn any_way() -> impl Strategy<Value = Way> {
     prop_oneof![Just(Way::OneWay), Just(Way::BothWays)]
 }
 
-/// Two different nodes and a way between them.
+/// Two different nodes and a direction.
 fn any_link() -> impl Strategy<Value = (Port, Port, Way)> {
     let two = (any_port(), any_port()).prop_filter("two nodes", |(from, to)| from != to);
     (two, any_way()).prop_map(|((from, to), way)| (from, to, way))
 }
 
-/// Two nodes, or a node and the programs outside.
+/// A network path between two nodes, or between a node and the external clients.
 fn any_path() -> impl Strategy<Value = (Party, Party, Way)> {
     let paths = any_link().prop_map(|(from, to, way)| (from.into(), to.into(), way));
     let outside = (any_port(), any_way()).prop_map(|(to, way)| (Party::Outside, to.into(), way));
@@ -164,7 +165,8 @@ fn any_node_step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// A text, part of what names the id of a node, or the id of a node.
+/// A command argument: `Ok` for literal bytes, including fragments of `<id N>`; `Err` for a
+/// reference to a node's ID.
 fn any_arg() -> impl Strategy<Value = Result<Bytes, Port>> {
     prop_oneof![
         prop::sample::select(vec!["<id", "x<id", "7000>", "<id 7000>", "<id>", ">"])
@@ -266,7 +268,8 @@ proptest! {
     }
 }
 
-/// What is read prints and is read again; a mistake lies in the line or just after it.
+/// Asserts that a parsed line round-trips, or that the error's span lies within the line or just
+/// after it.
 fn check_place(line: &str, result: Result<Line, hashslot_core::words::TextError>) {
     match result {
         Ok(read) => assert_eq!(Line::parse(&read.to_string()), Ok(read)),

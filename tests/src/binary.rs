@@ -13,8 +13,9 @@ pub fn root() -> PathBuf {
         .to_owned()
 }
 
-/// The program under test: the one that `HASHSLOT_BIN` names, as `make test` does. Otherwise it is
-/// built now in the profile of this test, because cargo builds it only for its own package's tests.
+/// The binary under test: the one named by `HASHSLOT_BIN`, as `make test` sets it. Otherwise it is
+/// built on first use in this test's profile, because cargo builds it only for its own package's
+/// tests.
 pub fn binary() -> &'static PathBuf {
     static BINARY: OnceLock<PathBuf> = OnceLock::new();
     BINARY.get_or_init(|| env::var_os("HASHSLOT_BIN").map_or_else(build, PathBuf::from))
@@ -25,7 +26,7 @@ fn build() -> PathBuf {
     let is_profile = |folder: &&Path| !folder.ends_with("deps");
     let folder = test.ancestors().skip(1).find(is_profile).expect("it is in a folder");
     let mut cargo = Command::new(env!("CARGO"));
-    // Each selects the features that the caller's own build has most likely used.
+    // Each command selects the features that the caller's build most likely used.
     match folder.ends_with("release") {
         true => cargo.args(["build", "--quiet", "--release", "--package", "hashslot"]),
         false => cargo.args(["test", "--quiet", "--no-run", "--test", "it"]),

@@ -1,21 +1,20 @@
-//! The page that lists every command of a real server, made of the tables of commands.
+//! Generates `docs/COMMANDS.md`, the list of all Redis commands, from the command tables.
 //!
-//! What differs is told here by hand, beside the test that holds the list against a real server
-//! (`tests/real/commands.rs`).
+//! The differences are listed here by hand. A test checks the command list against a real server.
 
 use std::collections::BTreeMap;
 
 use hashslot_core::data::Spec;
 use hashslot_core::node::specs;
 
-/// Commands that answer, but not always as the real server does, and what is different.
+/// Commands that are implemented but can differ from the real server, each with the difference.
 pub const DIFFERENT: &[(&str, &str)] = &[
     ("debug", "the subcommands that look into the memory of the process are missing"),
     ("memory|malloc-stats", "the reply is that of a server without the allocator jemalloc"),
     ("script|debug", "there is no debugger"),
 ];
 
-/// Commands that the simulator lacks, the group of each, and the reason.
+/// Commands that the simulator does not implement, as (name, group, reason).
 pub const ABSENT: &[(&str, &str, &str)] = &[];
 
 const HEAD: &str = "\
@@ -28,7 +27,7 @@ without a cluster, is on the page [How far can you believe what you see?](FIDELI
 
 ";
 
-/// The page, as `docs/COMMANDS.md` has it.
+/// Generates the contents of `docs/COMMANDS.md`.
 pub fn page() -> String {
     let mut groups: BTreeMap<&str, BTreeMap<String, String>> = BTreeMap::new();
     let mut add = |group, name: &str, cells: String| {

@@ -1,5 +1,5 @@
-//! Programs outside of the simulation that do all that real ones do, at random: connect, call, send
-//! many calls at once or half a call, close, and go on while nodes are killed, cut off and slow.
+//! Generates runs with random external clients. They connect, send commands (also pipelined or
+//! split) and close, while nodes are killed, partitioned and slowed.
 
 use bytes::Bytes;
 use hashslot_core::words::{ConnId, Dice, Span};
@@ -7,9 +7,9 @@ use hashslot_core::world::session::Scribe;
 use hashslot_core::world::step::{Port, Step};
 use hashslot_core::world::{Outside, Session, Setup};
 
-/// How many things are done.
+/// The number of client actions in a run.
 const DEEDS: u64 = 400;
-/// What happens to the cluster, and how many deeds lie between two of these.
+/// The steps applied to the cluster, one every `FAULT_EVERY` client actions.
 const FAULTS: &[&str] = &[
     "$ slow outside 7002 3ms jitter 2ms",
     "$ pause 7000",
@@ -38,7 +38,7 @@ const CALLS: &[&str] = &[
     "QUIT\r\n",
 ];
 
-/// The text of such a run, as a recorder writes it.
+/// Generates a random run and returns its recording.
 pub fn recorded(seed: u64) -> String {
     let mut setup = Setup { seed, ..Setup::default() };
     setup.config.node_timeout_ms = 1_000;

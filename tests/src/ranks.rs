@@ -1,7 +1,7 @@
-//! Whether two samples may come from one distribution: the rank test of Mann and Whitney.
+//! The Mann-Whitney U test of whether two samples come from the same distribution.
 
-/// The probability of ranks that differ as much as these, or more, if both samples come from one
-/// distribution: two-sided, by the normal approximation, corrected for ties and for continuity.
+/// The two-sided p-value of the U test, by the normal approximation with tie and continuity
+/// corrections.
 pub fn rank_test(one: &[u64], other: &[u64]) -> f64 {
     let (n, m) = (one.len() as f64, other.len() as f64);
     let beaten = |value: &u64| -> f64 {
@@ -27,8 +27,7 @@ fn ties(one: &[u64], other: &[u64]) -> f64 {
     groups.map(|size| size * size * size - size).sum()
 }
 
-/// The complementary error function for numbers from 0 on, to seven digits (a rational
-/// approximation of Chebyshev's kind).
+/// The complementary error function for `x >= 0`, accurate to seven digits (a Chebyshev fit).
 fn erfc(x: f64) -> f64 {
     const COEFFICIENTS: [f64; 10] = [
         -1.26551223,
@@ -47,7 +46,7 @@ fn erfc(x: f64) -> f64 {
     t * (-x * x + polynomial).exp()
 }
 
-/// The value in the middle, or the lower one of two.
+/// The median; the lower middle value for an even count.
 pub fn median(values: &[u64]) -> u64 {
     let mut sorted = values.to_vec();
     sorted.sort_unstable();
@@ -62,7 +61,7 @@ mod tests {
         assert!((found - wanted).abs() < 1e-4, "{found} is not {wanted}");
     }
 
-    /// The values are those of other programs for the same samples.
+    /// The expected values come from other implementations.
     #[test]
     fn known_samples_give_known_probabilities() {
         assert_near(rank_test(&[1, 2, 3, 4, 5], &[6, 7, 8, 9, 10]), 0.012186);

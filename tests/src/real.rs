@@ -1,7 +1,7 @@
-//! A real redis-server 7.0 as a child process, to compare the simulated one with.
+//! A real redis-server as a child process, for comparison with the simulator.
 //!
-//! Each server has a port and a folder of its own; when it is dropped, the process ends and the
-//! folder goes. Where Redis is not installed the tests say so and pass, but not with `CI=true`.
+//! Each server has its own port and folder; dropping it kills the process and removes the folder.
+//! If Redis is not installed, tests report a skip and pass, except with `CI=true`.
 
 pub mod calls;
 pub mod compare;
@@ -30,32 +30,32 @@ use crate::live::{program, program_of};
 use crate::ports;
 use crate::wait::TIMEOUT;
 
-/// The words of a call; the first is the command's name.
+/// The arguments of a command, starting with its name.
 pub type Call = Vec<Bytes>;
 
-/// The call that a line spells.
+/// Splits a line into command arguments; panics on a syntax error.
 pub fn call(line: &str) -> Call {
     split_args(line).unwrap_or_else(|error| panic!("{line}: {error}"))
 }
 
-/// Whether a server is a node of a cluster.
+/// Whether a server runs in cluster mode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mode {
     Standalone,
     Cluster,
 }
 
-/// What a server begins with, besides its mode.
+/// The startup options of a real server, besides its mode.
 #[derive(Clone, Copy, Default)]
 pub struct Beginning<'a> {
-    /// Settings and their values.
+    /// Config settings as (name, value).
     pub settings: &'a [(&'a str, &'a str)],
     /// The contents of nodes.conf.
     pub nodes_conf: Option<&'a str>,
     pub version: Version,
 }
 
-/// A running server.
+/// A running redis-server.
 pub struct RealServer {
     _process: Process,
     folder: TempDir,
@@ -64,24 +64,25 @@ pub struct RealServer {
 }
 
 impl RealServer {
-    /// A new, empty server; `None`, said plainly, if Redis 7.0 is not installed.
+    /// Starts an empty server. Returns `None` and reports a skip if Redis 7.0 is not installed.
     pub fn start(mode: Mode) -> Option<RealServer> {
         RealServer::start_with(mode, Beginning::default())
     }
 
-    /// The same in no cluster, with a single database as every simulated one has.
+    /// Starts a standalone Redis 7.0 with one database, like a simulated server.
     pub fn start_alone() -> Option<RealServer> {
         RealServer::start_alone_of(Version::default())
     }
 
-    /// The same of another version.
+    /// Starts a standalone server of this version with one database.
     pub fn start_alone_of(version: Version) -> Option<RealServer> {
         let settings = &[("databases", "1")];
         let beginning = Beginning { settings, version, ..Beginning::default() };
         RealServer::start_with(Mode::Standalone, beginning)
     }
 
-    /// The same, with a beginning of its own.
+    /// Starts a server with these options. Returns `None` and reports a skip if its version is not
+    /// installed.
     pub fn start_with(mode: Mode, beginning: Beginning<'_>) -> Option<RealServer> {
         let Beginning { settings, nodes_conf, version } = beginning;
         let program = program_of(version)?;
@@ -120,13 +121,13 @@ impl RealServer {
         connect(self.port)
     }
 
-    /// Where the server keeps its files.
+    /// The server's working directory.
     pub fn folder(&self) -> &Path {
         self.folder.path()
     }
 }
 
-/// A new connection to whoever listens at this port.
+/// Connects to a loopback port; panics on failure.
 fn connect(port: u16) -> Connection {
     try_connect(port).expect("the server accepts connections")
 }
@@ -138,29 +139,30 @@ fn try_connect(port: u16) -> io::Result<Connection> {
     Ok(Connection { stream, buffer: BytesMut::new() })
 }
 
-/// A client of a real server.
+/// A blocking RESP client connection.
 pub struct Connection {
     stream: TcpStream,
     buffer: BytesMut,
 }
 
-/// Whether the other side has closed the connection.
+/// Whether the peer has closed the connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ends {
     Yes,
     No,
 }
 
-/// A reply, and the bytes in which it came.
+/// A decoded reply and its raw bytes.
 pub struct Answer {
     pub reply: Reply,
     pub bytes: Bytes,
 }
 
 impl Connection {
-    /// Sends bytes; what comes until nothing has come for so long, and whether it was the end.
+    /// Sends raw bytes and reads until EOF or until the connection is idle for `quiet`. Returns the
+    /// data and whether the peer closed.
     pub fn exchange(&mut self, bytes: &[u8], quiet: Duration) -> (Bytes, Ends) {
-        // Who was hung up on says so with what it sent before.
+        // The write may fail if the peer has closed; the read below shows that.
         let _ = self.stream.write_all(bytes);
         self.stream.set_read_timeout(Some(quiet)).expect("a connection may time out");
         let (mut heard, mut chunk) = (BytesMut::new(), [0; 16 * 1024]);
@@ -176,12 +178,12 @@ impl Connection {
         (heard.freeze(), ends)
     }
 
-    /// Sends a call and waits for its reply.
+    /// Sends a command and waits for its reply.
     pub fn call(&mut self, args: &[Bytes]) -> Answer {
         self.try_call(args).expect("the server answers")
     }
 
-    /// The same, if it is answered within a time.
+    /// Sends a command and waits up to `time` for its reply; `None` on timeout.
     pub fn call_within(&mut self, args: &[Bytes], time: Duration) -> io::Result<Option<Reply>> {
         self.stream.set_read_timeout(Some(time)).expect("a connection may time out");
         let answer = self.try_call(args);

@@ -1,16 +1,16 @@
-//! The golden scripts, and playing all of them.
+//! Loads the golden scripts.
 
 use std::fs;
 use std::path::Path;
 
-/// A golden script, as found.
+/// The name and source of a golden script or a recorded run.
 pub struct Found {
-    /// `<concern>/<claim>.txt`.
+    /// The relative path, `<concern>/<claim>.txt`.
     pub name: String,
     pub source: String,
 }
 
-/// All golden scripts, by name.
+/// All golden scripts, sorted by name.
 pub fn scripts() -> Vec<Found> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("scripts");
     let mut found = Vec::new();
@@ -28,7 +28,7 @@ pub fn scripts() -> Vec<Found> {
     found
 }
 
-/// All golden scripts, and runs with programs outside.
+/// All golden scripts, plus three recorded runs with external clients.
 pub fn runs() -> Vec<Found> {
     let outside = |seed: u64| Found {
         name: format!("outside, seed {seed}"),
@@ -37,7 +37,7 @@ pub fn runs() -> Vec<Found> {
     scripts().into_iter().chain((1..=3).map(outside)).collect()
 }
 
-/// What `work` gives for each item, in order; as many at a time as there are processors.
+/// Maps `work` over the items with one thread per CPU, keeping their order.
 pub fn each<Item: Sync, Given: Send>(
     items: &[Item],
     work: impl Fn(&Item) -> Given + Sync,

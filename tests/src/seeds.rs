@@ -1,9 +1,9 @@
-//! Many seeds at once: as many threads as there are processors, results in the order of the seeds.
+//! Runs many seeds in parallel, with one thread per CPU and results in seed order.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::thread;
 
-/// How many seeds a test plays: `HASHSLOT_SEEDS` if it is set, else `default`.
+/// The number of seeds for a test: `HASHSLOT_SEEDS` if it is set, else `default`.
 pub fn count(default: u64) -> u64 {
     match std::env::var("HASHSLOT_SEEDS") {
         Ok(text) => text.parse().expect("HASHSLOT_SEEDS is a number"),
@@ -21,7 +21,7 @@ pub fn count_by_tier(quick: u64, thorough: u64) -> u64 {
     count(if is_thorough() { thorough } else { quick })
 }
 
-/// Plays the seeds `0..count`; says how far it is every thousand seeds.
+/// Runs the seeds `0..count` in parallel, printing progress every thousand seeds.
 pub fn play<T: Send>(count: u64, play: impl Fn(u64) -> T + Sync) -> Vec<T> {
     play_on(thread::available_parallelism().map_or(1, usize::from), count, play)
 }

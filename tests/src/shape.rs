@@ -1,10 +1,10 @@
-//! The shape of JSON: which fields there are, whatever is in them.
+//! The shape of a JSON value: its field paths, without the values.
 
 use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-/// The path of each field, as in `nodes[].port`.
+/// The paths of all fields, such as `nodes[].port`.
 pub fn of(value: &Value) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
     add(value, "", &mut found);

@@ -1,4 +1,5 @@
-//! Trials of a failover: a master of six nodes dies at a random moment, and its replica takes over.
+//! Failover trials: one master of a six-node cluster is killed at a random time, and its replica
+//! takes over.
 
 use hashslot_core::node::{Fact, Version};
 use hashslot_core::words::{Dice, Span, Time};
@@ -6,10 +7,11 @@ use hashslot_core::world::event::EventKind;
 use hashslot_core::world::step::Step;
 use hashslot_core::world::{Level, Setup, Trace, World};
 
-/// Milliseconds from the kill to the first PFAIL, FAIL, the election, and its win.
+/// The milliseconds from the kill to the first PFAIL, the first FAIL, the election's start, and the
+/// promotion.
 pub type Phases = [u64; 4];
 
-/// How long a cluster is left alone before the kill, in ms: at least, and the random part.
+/// The idle time before the kill in ms: its minimum, and the range of the random addition.
 pub const QUIET_MS: [u64; 2] = [3_000, 2_000];
 
 fn phase_of(fact: &Fact) -> Option<usize> {
@@ -22,14 +24,14 @@ fn phase_of(fact: &Fact) -> Option<usize> {
     }
 }
 
-/// The stage of a trial.
+/// The cluster setup of a trial.
 pub fn setup(version: Version, seed: u64, node_timeout_ms: u64) -> Setup {
     let mut setup = Setup { seed, ..Setup::default() }.with_version(version);
     setup.config.node_timeout_ms = node_timeout_ms;
     setup
 }
 
-/// One trial on the simulator.
+/// Runs one trial on the simulator.
 pub fn simulated(version: Version, seed: u64, node_timeout_ms: u64) -> Phases {
     let mut world = World::formed(setup(version, seed, node_timeout_ms));
     let mut trace = Trace::new(Level::Facts);

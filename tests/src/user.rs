@@ -1,4 +1,4 @@
-//! Who runs the tests.
+//! Information about the user that runs the tests.
 
 use std::process::Command;
 

@@ -1,5 +1,5 @@
-//! Clients that know one node by the address at which a cluster is served, and find the others:
-//! whatever `--bind` and `--announce` say, redirects lead to where somebody listens.
+//! Cluster discovery from one seed node: for every `--bind` and `--announce` setting, redirects
+//! must point to an address that accepts connections.
 
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Stdio};
@@ -13,7 +13,7 @@ use hashslot_tests::ports;
 
 const MASTERS: u16 = 3;
 
-/// A cluster of three masters at an address; it ends when this is dropped.
+/// A `hashslot serve` process with three masters, killed on drop.
 pub(super) struct Served {
     child: Child,
     pub(super) first_port: u16,
@@ -36,10 +36,11 @@ impl Served {
         Served { child, first_port }
     }
 
-    /// What is wrong for clients that reach the cluster by this host.
+    /// Asserts that redis-cli and each client library can use the cluster through `host`.
     fn judge(&self, host: &str) {
         self.try_redis_cli(host);
-        // go-redis reads a redirect to an IPv6 address since 9.5.2; Debian has an older one.
+        // go-redis parses redirects to IPv6 addresses only since 9.5.2; Debian ships an older
+        // version.
         let go = if host.contains(':') { None } else { go() };
         let clients = [(python(), "redirects.py"), (node(), "redirects.mjs"), (go, "redirects.go")];
         for (command, file) in clients {
@@ -74,7 +75,7 @@ impl Served {
 
 impl Drop for Served {
     fn drop(&mut self) {
-        // It may have ended already.
+        // The process may have exited already.
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
@@ -112,7 +113,8 @@ fn clients_find_all_nodes_at_all_addresses_of_both_kinds() {
     served.judge("127.0.0.3");
 }
 
-/// redis-py looks `localhost` up before it compares names, so it would not know the nodes again.
+/// Tests redis-cli only: redis-py resolves `localhost` before it compares node names, so it would
+/// not recognize the nodes.
 #[test]
 fn clients_are_sent_to_the_name_that_is_announced() {
     let served = Served::start(&["--bind", "0.0.0.0", "--announce", "localhost"]);

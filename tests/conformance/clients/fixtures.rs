@@ -1,5 +1,5 @@
-//! The examples of `docs/automated-tests.md`, run as their readers would: tests that kill a master
-//! of a cluster of their own.
+//! Runs the examples of `docs/automated-tests.md`: tests that start their own cluster and kill a
+//! master.
 
 use std::fs;
 use std::io::{BufRead, BufReader, Read};
@@ -13,7 +13,8 @@ use hashslot_tests::judges::program::{go, node, python};
 use hashslot_tests::report::skip;
 use hashslot_tests::{binary, root};
 
-/// The first example in a language, alone in a folder.
+/// Writes the first `language` code block of the page to `file` in an empty folder, and returns the
+/// folder.
 fn example(language: &str, file: &str) -> PathBuf {
     example_of("automated-tests", language, file)
 }
@@ -29,7 +30,7 @@ fn example_of(name: &str, language: &str, file: &str) -> PathBuf {
     folder
 }
 
-/// A path on which the program is found first.
+/// Returns `PATH` with the folder of the `hashslot` binary prepended.
 fn path() -> String {
     let folder = binary().parent().unwrap().display();
     format!("{folder}:{}", std::env::var("PATH").unwrap_or_default())
@@ -95,7 +96,7 @@ fn the_plugin_works_in_pytest_6() {
     fs::create_dir_all(&folder).unwrap();
     let tests = "def test_plain(): pass\ndef test_failing(hashslot): assert not hashslot.ports\n";
     fs::write(folder.join("test_it.py"), tests).unwrap();
-    // Its assertion rewriting needs an older Python.
+    // Assertion rewriting in pytest 6 needs an older Python.
     let output = pytest_of(Command::new(python), &folder).arg("--assert=plain").output().unwrap();
     let said = String::from_utf8_lossy(&output.stdout);
     assert!(said.contains("1 failed, 1 passed"), "{output:?}");
@@ -136,7 +137,7 @@ fn a_cluster_ends_with_the_program_that_started_it() {
     assert!(ready.starts_with('{'), "{ready}");
     drop(test.stdin.take());
     test.wait().unwrap();
-    // Its output ends when nobody has it any more.
+    // The pipe reaches EOF once every process that holds it has exited.
     let (sender, ended) = mpsc::channel();
     thread::spawn(move || sender.send(output.read_to_string(&mut ready)));
     ended.recv_timeout(Duration::from_secs(30)).expect("the cluster ends").unwrap();

@@ -1,4 +1,4 @@
-//! Libraries of other languages: redis-py, its asyncio side, and ioredis.
+//! Client libraries in other languages: redis-py, `redis.asyncio` and ioredis.
 
 use std::process::Command;
 

@@ -1,6 +1,6 @@
-//! Unmodified client libraries: a page of ordinary use of a cluster each, on real nodes and on
-//! simulated ones. Every result is checked, and while slots move and while a master dies no write
-//! is lost that the real server would keep.
+//! Unmodified client libraries against real and simulated clusters. Each runs a script of ordinary
+//! cluster use and checks every result. During resharding and failover, no write may be lost that
+//! real Redis would keep.
 
 mod binds;
 mod fixtures;

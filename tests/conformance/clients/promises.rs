@@ -1,28 +1,28 @@
-//! What was promised for each key while something happens, and whether it was kept.
+//! A log of acknowledged writes per key, used to detect lost writes.
 //!
-//! Values are numbers that only grow. A write that was acknowledged must be there in the end, or a
-//! later one; but for those that a master acknowledged just before it died: Redis replicates
-//! after it answers, and so may lose them.
+//! Values are increasing counters. The final value of a key must be its last acknowledged write or
+//! a later one. Writes acknowledged just before a master died are exempt: Redis replicates after it
+//! replies, and so may lose them.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
-/// A write that was acknowledged so long before a master's death is with its replica, too.
+/// A write acknowledged at least this long before a master dies must have reached its replica.
 pub const REPLICATED: Duration = Duration::from_millis(300);
 
-/// When writes may be lost: from the first moment to the second.
+/// The interval (start, end) in which acknowledged writes may be lost, if any.
 pub type Window = Option<(Instant, Instant)>;
 
 #[derive(Default)]
 struct Promise {
-    /// The greatest value that was sent.
+    /// The highest value sent.
     sent: u64,
     acknowledged: Vec<(Instant, u64)>,
 }
 
-/// The promises of all keys.
+/// The sent and acknowledged writes of all keys, shared between writer threads.
 pub struct Promises {
     promises: BTreeMap<String, Mutex<Promise>>,
     errors: Mutex<BTreeMap<String, u32>>,
@@ -48,7 +48,7 @@ impl Promises {
         self.ended.store(true, Ordering::Relaxed);
     }
 
-    /// The next value to be sent.
+    /// Returns the next value to write to `key` and records it as sent.
     pub fn next(&self, key: &str) -> u64 {
         let mut promise = locked(&self.promises[key]);
         promise.sent += 1;
@@ -64,21 +64,22 @@ impl Promises {
         *locked(&self.errors).entry(kind).or_default() += 1;
     }
 
-    /// Whether every key was acknowledged after this moment.
+    /// Whether every key has a write acknowledged after `moment`.
     pub fn are_all_since(&self, moment: Instant) -> bool {
         self.promises
             .values()
             .all(|promise| locked(promise).acknowledged.last().is_some_and(|(at, _)| *at > moment))
     }
 
-    /// What was done, in a line.
+    /// A one-line summary: the number of acknowledged writes and the errors by kind.
     pub fn summary(&self) -> String {
         let count = |promise: &Mutex<Promise>| locked(promise).acknowledged.len();
         let acknowledged: usize = self.promises.values().map(count).sum();
         format!("{acknowledged} writes acknowledged, errors {:?}", locked(&self.errors))
     }
 
-    /// Keys whose value is older than what had to be kept, or was never written.
+    /// Describes each key whose value is older than its last write acknowledged outside `window`,
+    /// or was never sent.
     pub fn broken(&self, values: &BTreeMap<String, u64>, window: Window) -> Vec<String> {
         let must = |moment: Instant| window.is_none_or(|(from, to)| moment < from || moment > to);
         let wrong = |key: &String, promise: &Promise| {

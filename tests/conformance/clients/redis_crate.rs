@@ -1,4 +1,5 @@
-//! The redis crate: its cluster connection, blocking and asynchronous.
+//! The `redis` crate's blocking cluster connection, and the load helpers shared with the async
+//! tests.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::thread;
@@ -17,7 +18,8 @@ const POLL: Duration = Duration::from_millis(50);
 const KEYS: u32 = 40;
 pub const WORKERS: usize = 4;
 
-/// A cluster to be judged; `None`, said plainly, if it cannot be had.
+/// Starts a cluster with one replica per master. Returns `None` and reports a skip if a required
+/// program is missing.
 pub fn cluster(side: Side) -> Option<Servers> {
     if !has_redis_cli() {
         return None;
@@ -25,7 +27,7 @@ pub fn cluster(side: Side) -> Option<Servers> {
     Servers::cluster(side, &Options { nodes: NODES, ..Options::default() }, 1)
 }
 
-/// The addresses of all nodes, as the crate wants them.
+/// The `redis://` URLs of all nodes.
 pub fn urls(servers: &Servers) -> Vec<String> {
     servers.ports().iter().map(|port| format!("redis://127.0.0.1:{port}/")).collect()
 }
@@ -37,7 +39,7 @@ fn connect(servers: &Servers) -> ClusterConnection {
     connection
 }
 
-/// Something that happens to a cluster; says when writes may be lost because of it.
+/// A disruption of a cluster. Returns the interval in which it may lose writes.
 pub type Act = fn(&mut Servers) -> Window;
 
 pub fn reshard(servers: &mut Servers) -> Window {
@@ -62,7 +64,7 @@ pub fn failover(servers: &mut Servers) -> Window {
     Some(window)
 }
 
-/// Has writers at work while something happens; then all that was promised must be there.
+/// Runs `act` while writers are active, then asserts that no acknowledged write was lost.
 pub fn under_load(
     name: &str,
     servers: &mut Servers,
@@ -132,7 +134,7 @@ fn plain_use(servers: &Servers, r: &mut ClusterConnection) -> RedisResult<()> {
     }
     r.mset::<_, _, ()>(&[("{u}a", 1), ("{u}b", 2)])?;
     assert_eq!(r.mget::<_, Vec<Option<u32>>>(&["{u}a", "{u}b", "{u}c"])?, [Some(1), Some(2), None]);
-    // This library splits what is in several slots.
+    // This library splits multi-key commands by slot.
     assert_eq!(r.mget::<_, Vec<u32>>(&["key:1", "key:2", "key:3"])?, [1, 2, 3]);
     assert_eq!(r.del::<_, u32>(&["{u}a", "{u}b"])?, 2);
     pipelines(r)?;
@@ -153,7 +155,8 @@ fn pipelines(r: &mut ClusterConnection) -> RedisResult<()> {
     Ok(())
 }
 
-/// This library has no transactions over a cluster connection; a plain one asks the owner.
+/// This library has no transactions on a cluster connection, so a plain connection to the slot's
+/// owner is used.
 fn transactions(servers: &Servers) -> RedisResult<()> {
     let place = usize::from(servers.owner("{t}a"));
     let mut one = redis::Client::open(urls(servers)[place].as_str())?.get_connection()?;
@@ -209,7 +212,7 @@ fn everywhere(r: &mut ClusterConnection) -> RedisResult<()> {
     Ok(())
 }
 
-/// What is published at one node is heard at another.
+/// A message published on one node reaches a subscriber on another.
 fn pubsub(servers: &Servers) -> RedisResult<()> {
     let urls = urls(servers);
     let mut listener = redis::Client::open(urls[0].as_str())?.get_connection()?;

@@ -1,4 +1,4 @@
-//! The redis crate's asynchronous cluster connection, which speaks RESP3.
+//! The `redis` crate's async cluster connection, including RESP3 pushes.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! Clients that speak TLS with the served cluster.
+//! TLS clients against the served cluster.
 
 use std::process::Command;
 
@@ -7,7 +7,8 @@ use hashslot_tests::judges::program::python;
 
 use super::binds::Served;
 
-/// Large values come in many pieces. The certificate must be good for the host.
+/// A redis-py script whose large values span many TLS records. The certificate must be valid for
+/// the host.
 const USE: &str = "
 import sys, redis
 host, port, folder = sys.argv[1:]

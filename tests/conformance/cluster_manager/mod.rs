@@ -1,4 +1,4 @@
-//! Unmodified redis-cli against real nodes and against simulated ones: what it shows is the same.
+//! Unmodified redis-cli must print the same output against real and simulated nodes.
 
 mod modes;
 mod sessions;

@@ -1,7 +1,8 @@
-//! The other things that redis-cli can do, on a real cluster and on a simulated one in one go.
+//! Compares the other modes of redis-cli on a real and a simulated cluster.
 //!
-//! Each row is played on both, in order, since one may need what another has written. What they
-//! show is compared after the nodes have got names, and where a row says so without its numbers.
+//! The cases run in order on both clusters, since one may need keys that another wrote. Output is
+//! compared after node addresses and IDs are replaced by names, and for some cases with numbers
+//! masked.
 
 use std::fs;
 use std::thread;
@@ -14,25 +15,26 @@ use hashslot_tests::judges::redis_cli::{self, Input};
 use hashslot_tests::judges::{Options, Servers, Side, has_redis_cli};
 use hashslot_tests::real::{Mode, RealServer};
 
-/// How much of what is shown is compared.
+/// Which part of redis-cli's output is compared.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Shows {
-    /// All of it.
+    /// The whole output.
     All,
-    /// All of it, in any order of lines.
+    /// The whole output, ignoring line order.
     Lines,
-    /// All of it, but `#` stands for each number.
+    /// The whole output, with each number replaced by `#`.
     Shape,
-    /// What stands behind the word `summary`.
+    /// The lines from the word `summary` on, ignoring their order.
     Summary,
-    /// The same, but `#` stands for each number.
+    /// The lines from the word `summary` on, ignoring their order, with each number replaced by
+    /// `#`.
     SummaryShape,
 }
 
-/// What is done with redis-cli, at the first node if nothing else is said.
+/// One redis-cli invocation, by default against the first node.
 struct Row {
-    /// `@N` is a node's address, `-p` comes with the first one's port, `IDN` is a node's id; `rN`
-    /// is the replica of master N.
+    /// The arguments. `@N` expands to node N's address, `IDN` to its ID, and `-p` gets the first
+    /// node's port. As a node, `rN` is the replica of master N.
     args: &'static str,
     input: &'static str,
     shows: Shows,
@@ -42,7 +44,8 @@ const fn row(args: &'static str, input: &'static str, shows: Shows) -> Row {
     Row { args, input, shows }
 }
 
-/// Sixteen keys of different lengths in the slots of the first master, and more elsewhere.
+/// Commands that set values of different lengths in the first master's slots, and more keys
+/// elsewhere.
 const KEYS: &str = "set hello world\nset {hello}number 12\nset {hello}long \
     aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\nset foo 1\n\
     set {foo}2 2\nset baz 3\n";
@@ -123,7 +126,7 @@ const ROWS: &[Row] = &[
     row("--cluster fix @0", "", Shows::All),
 ];
 
-/// A cluster of six, with two more nodes that know nobody.
+/// A six-node cluster plus two nodes that have not joined it.
 struct Stage {
     servers: Servers,
     ids: Vec<String>,
@@ -137,7 +140,7 @@ impl Stage {
         let shown = servers.create(6, 1);
         let mut names = Names::new(&(0..10).map(|index| servers.port(index)).collect::<Vec<_>>());
         names.learn(&shown);
-        // The check at the end of the founding may be too early to know all.
+        // The check at the end of `--cluster create` may run before all nodes are known.
         names.learn(&redis_cli::run(&["--cluster", "check", &servers.address(0)], &Input::None));
         let ids = (0..8).map(|index| servers.id(index)).collect::<Vec<_>>();
         for (index, id) in ids.iter().enumerate() {
@@ -163,7 +166,7 @@ impl Stage {
         args
     }
 
-    /// The place among the ports of the node `N` or of the replica `rN`.
+    /// Resolves `N`, or `rN` for the replica of master N, to a node index.
     fn place(&self, node: &str) -> u16 {
         let number = |text: &str| text.parse().expect("a place is a number");
         let Some(master) = node.strip_prefix('r') else { return number(node) };
@@ -184,7 +187,7 @@ impl Stage {
             text => Input::Text(text),
         };
         let shown = redis_cli::run(&args, &input);
-        // What comes of a change is to have reached everybody before the next one looks.
+        // Let the change propagate to all nodes before the next case.
         if row.args.starts_with("--cluster re") || row.args.contains("fix") {
             self.servers.wait_until_settled(6);
         }
@@ -227,7 +230,8 @@ fn without_numbers(text: &str) -> String {
     shape
 }
 
-/// Both sides; `None`, said plainly, if one cannot be had.
+/// Starts the real and the simulated cluster. Returns `None` and reports a skip if a required
+/// program is missing.
 fn sides() -> Option<[Stage; 2]> {
     if !has_redis_cli() {
         return None;
@@ -250,7 +254,8 @@ fn each_mode_shows_the_same_on_both_sides() {
     assert!(problems.is_empty(), "{count} of {all} rows differ:\n{}", problems.join("\n"));
 }
 
-/// What a mode that never ends shows while something happens.
+/// Runs a long-running redis-cli mode for 1.5 s, calls `happen` meanwhile, and returns the masked
+/// output.
 fn watched(stage: &Stage, args: &str, happen: impl FnOnce(&Stage)) -> String {
     let args = stage.args(args);
     let args: Vec<&str> = args.iter().map(String::as_str).collect();
@@ -265,7 +270,7 @@ fn watched(stage: &Stage, args: &str, happen: impl FnOnce(&Stage)) -> String {
 #[test]
 fn modes_that_never_end_show_the_same_on_both_sides() {
     let Some(sides) = sides() else { return };
-    // Of one node, since what comes over two links may come in any order.
+    // Publish on one node only: messages on different links may arrive in any order.
     let publish = |stage: &Stage| {
         stage.servers.say(1, &["PUBLISH", "news", "extra"]);
         stage.servers.say(1, &["PUBLISH", "nova", "bright"]);
@@ -291,7 +296,7 @@ fn modes_that_never_end_show_the_same_on_both_sides() {
     }
 }
 
-/// Keys and what they hold, in order.
+/// Returns a sorted line for each `key:*` key: its name, its value and whether it has a TTL.
 fn contents(stage: &Stage) -> Vec<String> {
     let mut found = Vec::new();
     for index in 0..3 {

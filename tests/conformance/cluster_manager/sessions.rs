@@ -1,7 +1,7 @@
-//! Three sessions with redis-cli, as they were once recorded from the real server.
+//! Three redis-cli sessions that were recorded against real Redis, as code that replays them.
 //!
-//! The recorded transcripts are in `tests/recordings/redis-cli/`, a folder for each session. The
-//! code between them is the set-up that they do not show: keys, open slots, uncovered slots.
+//! The recorded transcripts are in `tests/recordings/redis-cli/`, one folder per session. The code
+//! between invocations is setup that they do not show: keys, open slots, uncovered slots.
 
 use std::thread;
 use std::time::{Duration, Instant};
@@ -11,17 +11,17 @@ use hashslot_core::words::slot_of_key;
 use hashslot_tests::judges::redis_cli::{self, Input};
 use hashslot_tests::judges::{Options, Servers, Side};
 
-/// What was shown, by the name of the transcript.
+/// The outputs of redis-cli, each with its transcript name.
 pub type Shown = Vec<(&'static str, String)>;
 
-/// A session: its folder, the ports that were recorded, and how it is played again.
+/// A recorded session: its folder, the ports in the recording, and the function that replays it.
 pub struct Session {
     pub folder: &'static str,
     pub recorded_ports: &'static [u16],
     pub play: fn(Side) -> Option<Played>,
 }
 
-/// A session that was played: what was shown, and at which ports.
+/// The result of a replayed session: its outputs and the ports it used.
 pub struct Played {
     pub shown: Shown,
     pub ports: Vec<u16>,
@@ -45,9 +45,9 @@ pub const SESSIONS: &[Session] = &[
     },
 ];
 
-/// How many nodes the cluster has.
+/// The number of nodes in the cluster.
 const NODES: u16 = 6;
-/// The masters, by their place among the ports.
+/// The node indexes of the three masters.
 const A: u16 = 0;
 const B: u16 = 1;
 const C: u16 = 2;
@@ -70,7 +70,8 @@ impl Stage {
         self.shown.push((name, shown));
     }
 
-    /// Runs redis-cli; `@0` in an argument stands for the first node's address, and so on.
+    /// Runs redis-cli and records its output under `name`. An argument `@N` expands to node N's
+    /// address.
     fn cli(&mut self, name: &'static str, args: &str, input: &Input) {
         let args: Vec<String> = args
             .split(' ')
@@ -81,17 +82,17 @@ impl Stage {
             .collect();
         let args: Vec<&str> = args.iter().map(String::as_str).collect();
         let shown = redis_cli::run(&args, input);
-        // It is told if the session does not come to its end.
+        // Printed so that the output is visible if the session fails midway.
         println!("{name}:\n{shown}");
         self.shown.push((name, shown));
     }
 
-    /// A call that must be answered with OK.
+    /// Sends a command to node `index` and asserts that the reply is OK.
     fn ok(&self, index: u16, words: &[&str]) {
         assert_eq!(self.servers.say(index, words), Reply::ok(), "{words:?}");
     }
 
-    /// Writes `key:0` and so on, each at its owner.
+    /// Writes `count` keys (`key:0` and so on), each on its owner.
     fn load(&self, count: u32) {
         let mut masters = [A, B, C].map(|index| self.servers.connect(index));
         for number in 0..count {
@@ -106,7 +107,7 @@ impl Stage {
         }
     }
 
-    /// Gives one slot to a node, the masters being told one after the other.
+    /// Assigns a slot to node `to` by sending CLUSTER SETSLOT NODE to it and then to each master.
     fn give(&self, slot: &str, to: u16) {
         let id = self.servers.id(to);
         for index in [to, A, B, C] {
@@ -161,7 +162,7 @@ fn second(side: Side) -> Option<Played> {
     stage.finish(&[0, 1, 2, 3, 4, 5, 6, 7])
 }
 
-/// Slot 5061 and what is in it go from A to B, by hand.
+/// Migrates slot 5061 and its keys from A to B manually.
 fn move_the_slot_of_bar(stage: &Stage) {
     let (a, b) = (stage.servers.id(A), stage.servers.id(B));
     stage.ok(A, &["SET", "bar", "1"]);
@@ -188,7 +189,7 @@ fn open_slots(stage: &mut Stage, a: &str, c: &str) {
     stage.settle();
 }
 
-/// Nobody owns slot 200 until redis-cli gives it to a master that chance decides on.
+/// Leaves slot 200 unassigned until `--cluster fix` gives it to a random master.
 fn uncovered_slot(stage: &mut Stage) {
     for index in [A, B, C] {
         stage.ok(index, &["CLUSTER", "DELSLOTS", "200"]);
@@ -200,7 +201,7 @@ fn uncovered_slot(stage: &mut Stage) {
     let answers = [("(type 'yes' to accept): ", "yes")];
     stage.cli("19-fix-uncovered", "--cluster fix @0", &Input::Answers(&answers));
     stage.settle();
-    // As it was when it was recorded, the slot is with the first master from here on.
+    // To match the recording, the first master owns the slot from here on.
     stage.give("200", A);
     stage.settle();
 }

@@ -1,5 +1,5 @@
-//! The recorded transcripts, once more: on real nodes, to know that the masks are right, and on
-//! simulated ones.
+//! Replays the recorded redis-cli transcripts on simulated nodes, and on real nodes to validate the
+//! masks.
 
 use std::fs;
 use std::panic::{catch_unwind, resume_unwind};
@@ -11,13 +11,13 @@ use hashslot_tests::report::retried;
 
 use super::sessions::{Played, SESSIONS, Session, Shown};
 
-/// Looked at within milliseconds after slots have moved, so that replicas may or may not have heard
-/// of it: in these two, a line that says so counts as one that does not.
+/// Transcripts taken milliseconds after slots moved, when replicas may not have the update yet. In
+/// these, the line that nodes disagree is treated as the line that they agree.
 const TOO_SOON: &[&str] = &["14-check-open", "15-fix-case4"];
 const AGREE: &str = "[OK] All nodes agree about slots configuration.";
 const DISAGREE: &str = "[ERR] Nodes don't agree about configuration!";
 
-/// As many lines of a difference are shown.
+/// The maximum number of lines printed for a difference.
 const LINES_SHOWN: usize = 12;
 
 fn recorded(session: &Session) -> Shown {
@@ -36,7 +36,7 @@ fn recorded(session: &Session) -> Shown {
         .collect()
 }
 
-/// The transcripts with names for nodes.
+/// Returns the transcripts with node addresses and IDs replaced by names.
 fn masked(shown: &Shown, ports: &[u16]) -> Shown {
     let mut names = Names::new(ports);
     for (_, text) in shown {
@@ -52,7 +52,7 @@ fn masked(shown: &Shown, ports: &[u16]) -> Shown {
     shown.iter().map(mask).collect()
 }
 
-/// Where two texts part, line by line; `None` if they do not.
+/// Describes the first differing line of two texts; `None` if they are equal.
 fn difference(wanted: &str, shown: &str) -> Option<String> {
     if wanted == shown {
         return None;
@@ -70,9 +70,9 @@ fn difference(wanted: &str, shown: &str) -> Option<String> {
     ))
 }
 
-/// Plays a session. Its nodes may lose a slot that comes back (docs/FIDELITY.md, "Epochs and
-/// slots"), real ones too; then they never agree, and it is played once more. Any other failure is
-/// one.
+/// Replays a session. Nodes, real ones too, may lose a slot that is moved back (docs/FIDELITY.md,
+/// "Epochs and slots") and then never agree; in that case the session is retried once. Any other
+/// panic is propagated.
 fn play(session: &Session, side: Side) -> Option<Played> {
     catch_unwind(|| (session.play)(side)).unwrap_or_else(|failure| {
         match failure.downcast_ref::<String>() {

@@ -1,8 +1,8 @@
 //! `hashslot capture` on real clusters that seeded random faults have broken.
 //!
-//! A relay records what the real node answers to `capture`. The test then plays the lesson in a
-//! world of its own and compares the two views, with none of `capture`'s code. The differences must
-//! be exactly those that the lesson and standard error name.
+//! A relay records the real node's replies to `capture`. The test then runs the generated lesson in
+//! its own world and compares the two views, using none of `capture`'s code. The differences must
+//! be exactly those listed in the lesson and on stderr.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read, Write};
@@ -42,7 +42,7 @@ impl Cluster {
     fn start(program: Program) -> Cluster {
         let mut cluster = Cluster {
             program,
-            // One more port stays unused, for handshakes that never end.
+            // One extra port stays unused, for handshakes that never complete.
             first_port: ports::take(NODES as u16 + 1),
             processes: (0..NODES).map(|_| None).collect(),
             paused: BTreeSet::new(),
@@ -73,7 +73,7 @@ impl Cluster {
         SocketAddrV4::new(Ipv4Addr::LOCALHOST, self.first_port + node as u16)
     }
 
-    /// The text of the reply; empty for an error, or if the node is down.
+    /// Sends a command and returns the reply text; empty for an error, or if the node is down.
     fn say(&self, node: usize, command: &str) -> String {
         if !self.is_up(node) {
             return String::new();
@@ -233,7 +233,8 @@ fn capture(node: SocketAddrV4) -> Capture {
     }
 }
 
-/// The values of a view, by the names that `capture` uses for them. `ports` maps ids to the lesson.
+/// Parses a node's view into values keyed by the names that `capture` uses. `ports` maps node IDs
+/// to the lesson's ports.
 fn view(table: &str, info: &str, ports: &BTreeMap<String, String>) -> BTreeMap<String, String> {
     let state = if info.contains("cluster_state:ok") { "ok" } else { "fail" };
     let mut values = BTreeMap::from([("the cluster state".to_owned(), state.to_owned())]);
@@ -274,7 +275,7 @@ fn differences(capture: &Capture) -> BTreeSet<String> {
     names.filter(|name| real.get(*name) != lab.get(*name)).cloned().collect()
 }
 
-/// The names after "Not reproduced", except those of values that `view` lacks.
+/// The value names listed after "Not reproduced", except those that `view` does not produce.
 fn named(text: &str) -> BTreeSet<String> {
     let names =
         text.lines().filter_map(|line| line.split_once("Not reproduced: ")?.1.split_once(':'));

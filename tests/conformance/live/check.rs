@@ -1,5 +1,5 @@
-//! `hashslot check` finds each item of the checklist on a node that has it wrong, and is silent on
-//! one that has it right.
+//! `hashslot check` reports every checklist item on a misconfigured node, and none that a
+//! well-configured node satisfies.
 
 use std::net::{Ipv4Addr, TcpStream};
 use std::process::Command;
@@ -14,10 +14,10 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 const ITEMS: usize = 12;
-/// The item that no Redis 7.0 can have right.
+/// The checklist item that no Redis 7.0 can satisfy.
 const RELEASE: u64 = 12;
 
-/// A redis-server with settings of its own; it ends, and its folder goes, when this is dropped.
+/// A redis-server with a custom config. Dropping it kills the process and removes its folder.
 struct Server {
     _process: Process,
     folder: TempDir,
@@ -25,7 +25,7 @@ struct Server {
 }
 
 impl Server {
-    /// Nothing, said plainly, if there is no redis-server here.
+    /// Starts the server. Returns `None` and reports a skip if redis-server is not installed.
     fn start(settings: impl FnOnce(u16) -> String) -> Option<Server> {
         let program = program()?;
         let folder = TempDir::new().unwrap();
@@ -37,7 +37,7 @@ impl Server {
     }
 }
 
-/// Makes a certificate that has signed itself.
+/// Creates a self-signed certificate and its key in `folder`.
 fn certify(folder: &std::path::Path) {
     let made = Command::new("openssl")
         .args(["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1"])
@@ -48,7 +48,7 @@ fn certify(folder: &std::path::Path) {
     assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
 }
 
-/// The report, and the exit code.
+/// Runs `hashslot check --json` and returns the report and the exit code.
 fn check(port: u16, more: &[&str], login: &[(&str, &str)]) -> (Value, Option<i32>) {
     let mut command = Command::new(binary());
     command.args(["check", &format!("127.0.0.1:{port}"), "--json"]).args(more);
@@ -58,7 +58,7 @@ fn check(port: u16, more: &[&str], login: &[(&str, &str)]) -> (Value, Option<i32
     (serde_json::from_str(&said).unwrap_or_else(|_| panic!("{said}{wrong}")), output.status.code())
 }
 
-/// The numbers of the items that are open.
+/// The numbers of the checklist items that have findings.
 fn open(report: &Value) -> Vec<u64> {
     let items = report["items"].as_array().expect("a report has items");
     assert_eq!(items.len(), ITEMS);
@@ -66,7 +66,8 @@ fn open(report: &Value) -> Vec<u64> {
     open.filter_map(|item| item["item"].as_u64()).collect()
 }
 
-/// The address with the minus sign is one that this machine does not have, so nobody can come in.
+/// The bind address with the minus sign is not one of this machine's, so the node is not actually
+/// exposed.
 #[test]
 fn each_item_is_found_on_a_node_that_has_it_wrong() {
     let Some(server) = Server::start(|port| {

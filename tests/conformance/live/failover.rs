@@ -1,9 +1,9 @@
-//! How long a failover takes, on real nodes and on simulated ones, in one test.
+//! Compares the duration of a failover on real and simulated nodes.
 //!
-//! A master is killed at a random moment; the time to its replica's promotion is compared: by rank
-//! test, and each real trial with the range of the simulated ones, twice if need be. A few clusters
-//! run at once, so that they do not disturb each other. With `HASHSLOT_TRIALS` set to more trials,
-//! medians must be within five per cent.
+//! A master is killed at a random time, and the time until its replica is promoted is measured. The
+//! two samples are compared by a rank test, and each real trial must lie in the range of the
+//! simulated ones (with one retry). Only a few clusters run at once, so that they do not disturb
+//! each other. With `HASHSLOT_TRIALS` set high enough, the medians must be within five percent.
 
 use std::thread;
 use std::time::{Duration, Instant};
@@ -21,16 +21,16 @@ use hashslot_tests::trials::{QUIET_MS, setup, simulated};
 
 const NODE_TIMEOUT_MS: u64 = 1_000;
 const SIMULATED: u64 = 1_000;
-/// How many real trials there are if nobody says more.
+/// The default number of real trials.
 const TRIALS: u64 = 8;
-/// As many clusters run at once.
+/// The number of clusters that run concurrently.
 const AT_ONCE: u64 = 4;
-/// How far a real trial may lie outside of the simulated ones, in ms.
+/// How far a real trial may lie outside the simulated range, in ms.
 const EARLIER_MS: u64 = 150;
 const LATER_MS: u64 = 300;
-/// Below this the two are not the same.
+/// The p-value below which the two distributions count as different.
 const PROBABILITY_MIN: f64 = 0.001;
-/// From so many trials on medians are compared, and how far they may be apart.
+/// The minimum number of trials for comparing medians, and their allowed difference in percent.
 const MANY: u64 = 40;
 const MEDIANS_PERCENT: u64 = 5;
 
@@ -41,7 +41,7 @@ fn trials() -> u64 {
     }
 }
 
-/// One trial on real nodes: ms from the kill to the promotion.
+/// Runs one trial on real nodes and returns the time from kill to promotion, in ms.
 fn real(program: &Program, version: Version, number: u64) -> u64 {
     let cluster = Cluster::start(program, &setup(version, number, NODE_TIMEOUT_MS));
     let mut cluster = cluster.unwrap_or_else(|trouble| panic!("{trouble}"));
@@ -97,7 +97,7 @@ fn compare(version: Version) {
     println!("rank test:         p = {probability:.4}");
     assert!(probability >= PROBABILITY_MIN, "the two are not of one distribution");
     let range = least.saturating_sub(EARLIER_MS)..=most + LATER_MS;
-    // A busy machine may be late once: such a trial is made again.
+    // A busy machine may delay a trial, so each outlier is retried once.
     let outside = (0..count).zip(&real).filter(|(_, time)| !range.contains(time));
     let repeat = |(number, time): (u64, &u64)| {
         retried(&format!("{version}, trial {number}"), &format!("{time} ms, outside of {range:?}"));

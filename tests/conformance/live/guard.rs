@@ -1,4 +1,4 @@
-//! A stranger's lesson makes no real node, and no client, connect to a mock on loopback.
+//! An untrusted lesson cannot make a real node or a client connect to a mock listener on loopback.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -11,7 +11,7 @@ use hashslot_tests::live::program;
 const CLUSTER: &str = "cluster: { masters: 3, node-timeout: 2s }";
 const SENTINEL: &str = "sentinel: { replicas: 1, sentinels: 1, down-after: 2s }";
 
-/// Each way to name an address, with the nodes that it needs. `PORT` is the mock's port.
+/// Each step that can name an address, with the topology it needs. `PORT` is the mock's port.
 const ATTEMPTS: [(&str, &str); 11] = [
     (CLUSTER, "7001> MIGRATE 127.0.0.1 PORT user:1 0 1000"),
     (CLUSTER, "7001> EVAL \"redis.call('MIGRATE','127.0.0.1',PORT,KEYS[1],0,1000)\" 1 user:1"),
@@ -26,7 +26,7 @@ const ATTEMPTS: [(&str, &str); 11] = [
     (SENTINEL, "7000> PUBLISH __sentinel__:hello 127.0.0.1,PORT,ID,0,mymaster,127.0.0.1,7000,0"),
 ];
 
-/// Plays these steps on processes; what was printed, and whether the mock was connected to.
+/// Runs the steps on real processes. Returns stderr and whether the mock received a connection.
 fn play(nodes: &str, steps: &[&str], options: &[&str]) -> (String, bool) {
     let (folder, mock) = (tempfile::tempdir().unwrap(), TcpListener::bind("127.0.0.1:0").unwrap());
     mock.set_nonblocking(true).unwrap();
@@ -51,7 +51,7 @@ fn a_lesson_reaches_nothing_but_the_nodes_of_its_run() {
         let steps: Vec<&str> = ATTEMPTS.iter().filter(|it| it.0 == nodes).map(|it| it.1).collect();
         let (said, is_reached) = play(nodes, &steps, &[]);
         assert!(!is_reached, "{said}");
-        // The client's redirect is no refused step, but a refused connection.
+        // A client redirect is rejected when connecting, not as a step.
         let refused = steps.iter().filter(|step| !step.contains("MOVED")).count();
         assert_eq!(said.matches("add --allow-outside").count(), refused, "{said}");
     }

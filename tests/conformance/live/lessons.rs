@@ -1,9 +1,8 @@
-//! Every shipped lesson on real nodes: what it says of its steps is what redis-server does.
+//! Runs every built-in lesson on real nodes: its expected output must match redis-server's.
 //!
-//! All lessons play at once, each on a cluster of its own, at real speed: the longest one decides
-//! how long this takes. Here time is real: a timer of a node may fire between two steps that follow
-//! each other at once. So a lesson that fails is played again, alone, and has to hold then: a rule
-//! that is wrong prints something else every time.
+//! All lessons run concurrently in real time, each on its own cluster, so the longest one
+//! determines the duration. A node's timer may fire between two consecutive steps. A failing lesson
+//! is therefore retried alone and must pass then: a wrong rule fails every time.
 
 use std::sync::Arc;
 use std::thread;
@@ -16,7 +15,7 @@ use hashslot_core::world::step::{Line, Step};
 use hashslot_tests::live::{can_cut, program};
 use hashslot_tests::report::retried;
 
-/// Plays a lesson on processes; its mistakes, if there are any.
+/// Runs a lesson on real processes and returns its rendered diagnostics; `None` if it passes.
 fn mistakes(program: &Program, lesson: &Arc<Lesson>) -> Option<String> {
     let begun = Instant::now();
     let mut cluster = match Cluster::start(program, &setup_of(&lesson.front)) {

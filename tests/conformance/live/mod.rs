@@ -1,4 +1,4 @@
-//! Real clusters beside simulated ones, driven through the library.
+//! Real clusters compared with simulated ones, driven through the library.
 
 mod capture;
 mod check;

@@ -1,4 +1,4 @@
-//! Real nodes as processes: what is done to them is seen from outside, and nothing is left behind.
+//! Real nodes as processes: faults have observable effects, and nothing is left behind.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -27,13 +27,13 @@ fn port(number: u16) -> Port {
     Port::new(number).expect("it is a port")
 }
 
-/// Does a line, and says what it printed.
+/// Runs a script line and returns its output.
 fn printed(cluster: &mut Cluster, line: &str) -> String {
     let line: Line = Line::parse(line).unwrap_or_else(|error| panic!("{line}: {error}"));
     cluster.perform(&line).join("\n")
 }
 
-/// Does lines that must print nothing.
+/// Runs script lines and asserts that they print nothing.
 fn quietly(cluster: &mut Cluster, lines: &[&str]) {
     for line in lines {
         assert_eq!(printed(cluster, line), "", "{line}");
@@ -69,8 +69,8 @@ fn a_dropped_kind_of_message_is_missed() {
         row = if seen.ping_sent_ms > 0 { row + 1 } else { 0 };
         row == 10
     });
-    // While anything else comes from 7000 no new ping is sent and no link is given up: the pong
-    // that was dropped stays missing until a new link begins with a ping.
+    // While other traffic arrives from 7000, no new ping is sent and the link is not closed. The
+    // dropped pong stays outstanding until a new link starts with a ping.
     let id = cluster.id_of(port(7000)).expect("it has an id");
     quietly(&mut cluster, &["$ drop none"]);
     let killed =
@@ -79,7 +79,7 @@ fn a_dropped_kind_of_message_is_missed() {
     await_row(&mut cluster, |seen| seen.pong_received_ms > last.pong_received_ms);
 }
 
-/// Looks at what 7001 knows of 7000 until this holds of it; what it was then.
+/// Polls 7001's CLUSTER NODES entry for 7000 until the predicate holds, and returns that entry.
 fn await_row(cluster: &mut Cluster, mut is_so: impl FnMut(&Row) -> bool) -> Row {
     let id = cluster.id_of(port(7000)).expect("it has an id");
     let begun = Instant::now();
@@ -103,7 +103,7 @@ fn a_missing_or_other_server_is_told_with_its_remedy() {
     assert!(other.to_string().contains("HASHSLOT_REDIS_SERVER"), "{other}");
 }
 
-/// Waits until a folder is gone.
+/// Waits until `folder` has been removed.
 fn await_gone(folder: &Path) {
     let begun = Instant::now();
     while folder.exists() {

@@ -1,9 +1,10 @@
-//! Calls at random on a real cluster and a simulated one: the first difference is a short script.
+//! Differential test of random commands on a real and a simulated cluster. The first difference is
+//! shrunk to a short script.
 //!
-//! Thirty thousand calls, or as many as `HASHSLOT_CALLS` says. Every command must have succeeded
-//! twenty times and more, every kind of error of every command that came up must have come up so
-//! often; half of the replies are no errors. What is rare is tried more often. Only a run of very
-//! many calls is long enough to ask for each routing error of each command.
+//! Sends 30,000 commands, or `HASHSLOT_CALLS`. Every command must succeed at least twenty times,
+//! every kind of error seen for a command must occur as often, and at least half of the replies
+//! must be non-errors. Rare outcomes are retried more often. Only a very long run requires each
+//! routing error per command.
 
 use std::collections::BTreeMap;
 
@@ -15,16 +16,16 @@ use hashslot_tests::live::program;
 use hashslot_tests::live::random::{CONNECTIONS, Sent, SlotChange, Stage, words};
 
 const CALLS: usize = 30_000;
-/// Calls to a script, and to one of a run of very many.
+/// The number of commands per script, in a normal and in a very long run.
 const SCRIPT: usize = 60;
 const LONG_SCRIPT: usize = 300;
 const VERY_MANY: usize = 200_000;
-/// The last of the dice's numbers for which a script repeats what is rare.
+/// The highest RNG value for which a script repeats a rare outcome.
 const RARE: u64 = 5;
-/// How often everything must have come up.
+/// The minimum number of occurrences of each outcome.
 const ENOUGH: usize = 20;
 
-/// Commands that no cluster and no script of this kind lets succeed.
+/// Commands that cannot succeed in a cluster or in these scripts.
 const NEVER_RIGHT: &[&str] = &[
     "move",
     "swapdb",
@@ -43,7 +44,7 @@ const NEVER_RIGHT: &[&str] = &[
     "acl|cat",
 ];
 
-/// Errors that the cluster gives before the command has a say.
+/// Errors that the cluster returns before the command executes.
 const ROUTING: &[&str] =
     &["MOVED", "ASK", "TRYAGAIN", "CROSSSLOT", "CLUSTERDOWN", "READONLY", "EXECABORT"];
 
@@ -61,32 +62,33 @@ fn seed() -> u64 {
     }
 }
 
-/// What comes of a call in a transaction.
+/// The outcome of a command inside a transaction.
 const QUEUED: &str = "queued";
 
-/// A command and what came of it: `ok`, `queued`, or a kind of error.
+/// A command name and its outcome: `ok`, `queued`, or a kind of error.
 type Kind = (String, String);
 
-/// What came up.
+/// Outcome statistics of the run.
 #[derive(Default)]
 struct Counts {
     kinds: BTreeMap<Kind, Found>,
-    /// What the script has sent so far.
+    /// The commands of the current script that have succeeded so far.
     sent: Vec<Sent>,
     replies: usize,
     errors: usize,
-    /// Of each connection, whether it is in a transaction.
+    /// The transaction state of each connection.
     within: [Within; CONNECTIONS.len()],
 }
 
-/// How often something came up. What led to it is a guess, so there are two.
+/// The count of one outcome, with two examples because the commands that caused it are only
+/// guessed.
 struct Found {
     times: usize,
     first: Example,
     last: Example,
 }
 
-/// A call for which something came up, and what may have led to it.
+/// A command that produced an outcome, with the earlier commands that may have caused it.
 #[derive(Clone)]
 struct Example {
     before: Vec<Sent>,
@@ -136,7 +138,7 @@ impl Counts {
         }
     }
 
-    /// What was queued since MULTI was never done.
+    /// Forgets the commands that connection `by` queued since MULTI, which never ran.
     fn forget_transaction(&mut self, by: usize) {
         let begins = self.sent.iter().rposition(|one| one.by == by && is_named(one, b"multi"));
         if let Some(begins) = begins {
@@ -153,7 +155,7 @@ impl Counts {
         self.kinds.iter().any(|(kind, found)| is_rare(kind, found.times))
     }
 
-    /// A kind that is still rare.
+    /// Picks an example of a random outcome that is still rare.
     fn rare(&self, dice: &mut Dice) -> Option<&Example> {
         let rare = self.kinds.iter().filter(|(kind, found)| is_rare(kind, found.times));
         let rare: Vec<_> = rare.map(|(_, found)| found).collect();
@@ -166,7 +168,7 @@ fn is_rare(kind: &Kind, times: usize) -> bool {
     kind.1 != QUEUED && times < ENOUGH
 }
 
-/// The command that a call names, as in the table; `unknown` if there is none.
+/// The command-table name of a command; `unknown` if it has none.
 fn name_of(names: &[&'static str], call: &[Bytes]) -> String {
     let word = |index: usize| {
         call.get(index).map(|word| String::from_utf8_lossy(word).to_ascii_lowercase())
@@ -190,9 +192,9 @@ fn code_of(error: &str) -> &str {
     error.split(' ').next().unwrap_or_default()
 }
 
-/// An error without what stands in it: numbers, quoted words, words of the call.
+/// Normalizes an error by removing its variable parts: numbers, quoted words and command arguments.
 fn kind_of_error(call: &[Bytes], text: &str) -> String {
-    // EXECABORT goes on with the error of the call that spoilt the transaction.
+    // EXECABORT includes the error of the command that aborted the transaction.
     if ROUTING.contains(&code_of(text)) && code_of(text) != "EXECABORT" {
         // Slots and addresses come after the code; CLUSTERDOWN gives its reason in words.
         let is_word = |word: &&str| !word.bytes().any(|byte| byte.is_ascii_digit());
@@ -215,7 +217,7 @@ fn kind_of_error(call: &[Bytes], text: &str) -> String {
     plain.join(" ").trim_end().to_owned()
 }
 
-/// A script: some calls by themselves, some in transactions, some that are rare so far.
+/// Generates a script of single commands, transactions and repeats of rare outcomes.
 fn script(stage: &Stage, grammar: &Grammar, counts: &Counts, dice: &mut Dice) -> Vec<Sent> {
     let mut script = stage.preamble();
     let names: Vec<&str> = grammar.names().collect();
@@ -282,7 +284,7 @@ fn sent(grammar: &Grammar, name: Option<&str>, dice: &mut Dice) -> Sent {
     Sent { by, call }
 }
 
-/// WATCH some of the time, MULTI, a few calls, and an end.
+/// Appends a transaction: sometimes WATCH, then MULTI, a few commands, and EXEC or DISCARD.
 fn transaction(grammar: &Grammar, script: &mut Vec<Sent>, dice: &mut Dice) {
     let first = sent(grammar, Some("set"), dice);
     let by = first.by;
@@ -302,12 +304,12 @@ fn transaction(grammar: &Grammar, script: &mut Vec<Sent>, dice: &mut Dice) {
     script.push(Sent { by, call: words(end) });
 }
 
-/// A call that was rare, in the surroundings in which it was.
+/// Appends a command with a rare outcome, preceded by its recorded context.
 fn again(script: &mut Vec<Sent>, example: &Example) {
     let by = example.sent.by;
     script.extend(example.before.iter().cloned());
     match example.within {
-        // The transaction that it runs is among what led to it.
+        // The MULTI and the queued commands are already in `before`.
         Within::Transaction if is_exec(&example.sent) => script.push(example.sent.clone()),
         Within::Nothing => script.push(example.sent.clone()),
         Within::Transaction => {
@@ -318,7 +320,7 @@ fn again(script: &mut Vec<Sent>, example: &Example) {
     }
 }
 
-/// The subcommands of CLUSTER that change what others answer.
+/// The CLUSTER subcommands that change the replies to other commands.
 const SLOT_CHANGES: &[&str] =
     &["addslots", "addslotsrange", "delslots", "delslotsrange", "setslot"];
 
@@ -330,8 +332,8 @@ fn is_named(sent: &Sent, name: &[u8]) -> bool {
     sent.call.first().is_some_and(|first| first.eq_ignore_ascii_case(name))
 }
 
-/// The last calls before this one that may matter to it: to its key, to the whole cluster, and the
-/// transaction that it runs. What changed since that began comes after its beginning.
+/// Selects the recent commands that may affect `now`: those on its key, those that change the whole
+/// cluster, and the transaction that it executes. The original order is kept.
 fn before(sent: &[Sent], now: &Sent, within: Within) -> Vec<Sent> {
     let begins = match within {
         Within::Transaction if is_exec(now) => {
@@ -396,7 +398,7 @@ fn calls_at_random_are_answered_alike() {
     judge(&names, &counts);
 }
 
-/// Prints the table, and fails if something is rare.
+/// Prints the outcome table and asserts that the coverage is sufficient.
 fn judge(names: &[&str], counts: &Counts) {
     println!("{:<30} {:>7}  came of it", "command", "times");
     for ((name, outcome), Found { times, .. }) in &counts.kinds {

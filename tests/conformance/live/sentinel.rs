@@ -1,8 +1,8 @@
-//! Simulated Sentinels beside real ones: their replies, and the events and time of a failover.
+//! Compares simulated and real Sentinels: their replies, and the events and duration of a failover.
 //!
-//! Real failovers run at the same time, each on a stage of its own; `HASHSLOT_TRIALS` says
-//! how many. A machine with other work may delay them. So trials that differ are repeated twice: a
-//! rule that is wrong differs every time.
+//! Real failovers run concurrently, each in its own deployment; `HASHSLOT_TRIALS` sets their
+//! number. A busy machine may delay them, so differing trials are retried twice: a wrong rule
+//! differs every time.
 
 use std::thread;
 use std::time::{Duration, Instant};
@@ -82,7 +82,7 @@ impl Side {
         }
     }
 
-    /// The events in the log of a Sentinel with their levels, without ids.
+    /// The events in a Sentinel's log, with their log levels and without run IDs.
     fn events(&self, node: u16) -> Vec<String> {
         let log = match self {
             Side::Real(cluster, _) => {
@@ -113,16 +113,17 @@ impl Side {
     }
 }
 
-/// One failover.
+/// The measurements of one failover.
 #[derive(Debug)]
 struct Trial {
-    /// From the kill until all Sentinels name the new master.
+    /// The time from the kill until all Sentinels report the new master.
     took_ms: u64,
     /// What each Sentinel published from SDOWN until it switched to the new master.
     stories: [Vec<String>; 3],
 }
 
-/// The kills of ten trials fall into different seconds between two INFO calls.
+/// Runs one failover. The kills of ten consecutive trials fall into different seconds of the INFO
+/// period.
 fn trial(mut side: Side, number: u64) -> Trial {
     side.ask(7001, "CONFIG SET replica-priority 10");
     side.apply(&Step::Run(Span::from_millis(number * 1_037 % 10_000)));
@@ -163,8 +164,8 @@ fn real(program: &Program, count: u64) -> Vec<Trial> {
     numbers.chunks(AT_ONCE as usize).flat_map(together).collect()
 }
 
-/// The medians are within 10 percent. In every real failover, each Sentinel publishes the same
-/// events as some simulated one.
+/// Describes how the trials differ, if they do. The medians must be within 10 percent, and in every
+/// real failover each Sentinel must publish the same events as some simulated one.
 fn difference(real: &[Trial], simulated: &[Trial]) -> Option<String> {
     let times = |trials: &[Trial]| trials.iter().map(|one| one.took_ms).collect::<Vec<_>>();
     let (theirs, ours) = (median(&times(real)), median(&times(simulated)));
@@ -232,7 +233,7 @@ const CALLS: &[&str] = &[
 #[test]
 fn a_sentinel_answers_as_a_real_one() {
     let Some(program) = program() else { return };
-    // However slow the machine is, nobody seems to be down.
+    // Long enough that no node is considered down, however slow the machine is.
     let setup = setup(1, 600_000);
     let same = retry("the calls", 3, || {
         let (mut real, mut ours) = (Side::real(&program, &setup), Side::simulated(setup.clone()));

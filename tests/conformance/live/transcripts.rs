@@ -1,5 +1,6 @@
-//! Plays each transcript on a fresh real cluster, compares with the simulator, and renews the
-//! recording. Messages of real nodes may overtake each other, so each gets a second attempt.
+//! Runs each transcript on a fresh real cluster, compares it with the simulator, and updates the
+//! recording. Messages between real nodes may be reordered, so each transcript gets a second
+//! attempt.
 
 use hashslot::live::Program;
 use hashslot_tests::live::play::{problems, real, simulated, write_recording};
@@ -8,7 +9,7 @@ use hashslot_tests::live::transcript::Transcript;
 use hashslot_tests::report::retry;
 use hashslot_tests::seeds::map_in_parallel;
 
-/// How many clusters run at once.
+/// The number of clusters that run concurrently.
 const AT_ONCE: usize = 4;
 
 fn record(program: &Program, transcript: &Transcript) -> Result<(), String> {

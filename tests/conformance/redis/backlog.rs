@@ -1,5 +1,5 @@
-//! The backlog beside the real one, byte for byte: how long it is after each write, and what a
-//! replica gets that comes back to any place in it.
+//! Compares the replication backlog with real Redis byte for byte: its length after each write, and
+//! the data that a replica receives when it resumes from any offset.
 
 use std::time::{Duration, Instant};
 
@@ -12,14 +12,14 @@ use hashslot_tests::real::{Connection, Ends, Mode, RealServer};
 
 use super::call;
 
-/// How long nothing comes after all that a replica is told.
+/// The idle time after which the data sent to a replica is considered complete.
 const QUIET: Duration = Duration::from_millis(300);
 const PATIENCE: Duration = Duration::from_secs(10);
-/// Sizes of values: most fit into a block, some into no block.
+/// Value sizes in bytes: most fit into one replication buffer block, some exceed it.
 const SIZES: [u64; 8] = [5, 10, 100, 1_000, 5_000, 20_000, 60_000, 250_000];
 const LIMITS: [u64; 5] = [1, 20_000, 100_000, 1_000_000, 3_000_000];
 
-/// One side, with a client and the history that its master is in.
+/// A real or simulated master, with a client connection and its replication ID.
 struct Side<'a> {
     client: Connection,
     connect: Box<dyn Fn() -> Connection + 'a>,
@@ -27,7 +27,8 @@ struct Side<'a> {
 }
 
 impl Side<'_> {
-    /// A master that had a replica once: it counts, and nobody is slow to read.
+    /// Attaches a replica and disconnects it, so that the master has a backlog and no slow reader
+    /// holds it.
     fn new<'a>(connect: impl Fn() -> Connection + 'a) -> Side<'a> {
         let mut client = connect();
         let settings = "CONFIG SET repl-diskless-sync-delay 0 repl-ping-replica-period 1000";
@@ -43,7 +44,7 @@ impl Side<'_> {
         side
     }
 
-    /// A field of INFO replication.
+    /// Returns a field of INFO replication.
     fn field(&mut self, name: &str) -> String {
         let Reply::Bulk(text) = self.client.call(&call("INFO replication")).reply else {
             panic!("INFO is a text");
@@ -53,13 +54,14 @@ impl Side<'_> {
         fields.find(|(known, _)| *known == name).expect("a field of INFO").1.to_owned()
     }
 
-    /// How long the backlog may be, the number of its first byte, and how many bytes it has.
+    /// Returns the backlog's size limit, its first byte offset and its length.
     fn span(&mut self) -> [u64; 3] {
         ["repl_backlog_size", "repl_backlog_first_byte_offset", "repl_backlog_histlen"]
             .map(|name| self.field(name).parse().expect("a number"))
     }
 
-    /// What a replica is told that wants the stream from this byte on, after it has said something.
+    /// Sends the command `before` (if not empty), then PSYNC from offset `from`, and returns the
+    /// master's response.
     fn resume(&self, before: &str, from: u64) -> (Bytes, Ends) {
         let mut replica = (self.connect)();
         if !before.is_empty() {

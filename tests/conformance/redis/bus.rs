@@ -1,4 +1,5 @@
-//! A node among false peers: what is said to it on the bus, true or not.
+//! One node among fake peers that send it arbitrary cluster bus messages, compared with a real
+//! node.
 
 use std::collections::BTreeMap;
 
@@ -15,11 +16,11 @@ const A: usize = 1;
 const B: usize = 2;
 const D: usize = 4;
 
-/// Scripts in every run, and the steps of each after the greetings.
+/// The default number of scripts, and the number of steps in each after the handshakes.
 const SCRIPTS: u64 = 48;
 const STEPS: usize = 30;
 
-/// What must be said or logged in a run, or the scripts reach too little.
+/// Messages and log lines that must occur in a run for its coverage to be sufficient.
 const MOMENTS: [&str; 12] = [
     "hears pong",
     "hears fail",
@@ -35,7 +36,7 @@ const MOMENTS: [&str; 12] = [
     "Address updated",
 ];
 
-/// How many scripts are played: a tenth of `HASHSLOT_SEEDS` if it is set.
+/// The number of scripts to run: a tenth of `HASHSLOT_SEEDS` if it is set.
 fn count() -> u64 {
     let seeds = std::env::var("HASHSLOT_SEEDS");
     seeds.map_or(SCRIPTS, |text| text.parse::<u64>().expect("HASHSLOT_SEEDS is a number") / 10)
@@ -48,7 +49,7 @@ fn first_seed() -> u64 {
 
 #[test]
 fn whatever_is_said_a_node_believes_and_answers_what_a_real_one_does() {
-    // Said once, not by each script.
+    // Report the skip once, not for each script.
     if !RealServer::is_installed() {
         return;
     }
@@ -60,7 +61,7 @@ fn whatever_is_said_a_node_believes_and_answers_what_a_real_one_does() {
     let mut moments: BTreeMap<&str, usize> = MOMENTS.iter().map(|what| (*what, 0)).collect();
     for ((seed, script), result) in seeds.zip(&scripts).zip(play_all(&scripts)) {
         let mut played = result.unwrap().expect("Redis is installed");
-        // A real node may have been late among so many. Alone, it must be equal in every step.
+        // A real node may be delayed when many run at once. Run alone, it must match in every step.
         if let Some(found) = &played.found {
             retried(&format!("seed {seed}"), &format!("{found:#?}"));
             played = play(script).unwrap().expect("Redis is installed");
@@ -76,7 +77,7 @@ fn whatever_is_said_a_node_believes_and_answers_what_a_real_one_does() {
         crashes.extend(played.crash.map(|last_words| (seed, last_words)));
     }
     println!("{} scripts; the real node crashed in {crashes:#?}", scripts.len());
-    // Other seeds than the usual ones may find bugs of the real server, which end a script early.
+    // Non-default seeds may hit bugs in the real server, which end a script early.
     let is_usual = (first_seed(), count()) == (0, SCRIPTS);
     let crashes_max = if is_usual { 0 } else { scripts.len() / 20 };
     assert!(crashes.len() <= crashes_max, "the real node crashed: {crashes:#?}");
@@ -85,7 +86,8 @@ fn whatever_is_said_a_node_believes_and_answers_what_a_real_one_does() {
     assert!(is_all_seen, "something never happened: {moments:#?}");
 }
 
-/// A node that owns slots 101 to 5460 at `config_epoch`, and masters without slots.
+/// Builds a script for a node that owns slots 101 to 5460 at `config_epoch`, with peers that are
+/// masters without slots.
 fn node_at(config_epoch: u64, steps: Vec<Step>) -> Script {
     let mut known = vec![Claim::master(60, config_epoch, &[2])];
     known.extend(PEERS.map(|_| Claim::master(60, 0, &[])));
@@ -104,7 +106,8 @@ fn asks(line: &str) -> Step {
     Step::Ask(line.to_owned())
 }
 
-/// Both nodes do the same, and after the last step all this can be seen.
+/// Asserts that the real and the simulated node behave identically, and that the last step's output
+/// contains each `expected` string.
 fn ends_with(script: &Script, expected: &[&str]) {
     let played = play(script).expect("sockets and files work");
     let Some(played) = played else { return };
@@ -116,8 +119,9 @@ fn ends_with(script: &Script, expected: &[&str]) {
     }
 }
 
-/// A master that has become a replica, and corrects somebody before its next ping, holds the epoch
-/// of its new master for its old claims: the owner is told that they are the other's.
+/// A master that has become a replica and sends an UPDATE before its next ping gets its new
+/// master's epoch attached to its old slot claims. The slots' owner then receives an UPDATE that
+/// assigns them to the former master.
 #[test]
 fn an_update_raises_the_epoch_of_a_former_master_but_not_its_role() {
     let old = Said::Update { about: B, config_epoch: 0, pieces: Pieces::default() };
@@ -132,8 +136,8 @@ fn an_update_raises_the_epoch_of_a_former_master_but_not_its_role() {
     ends_with(&script, &["update of {a} epoch=9 slots=0-99"]);
 }
 
-/// A slot that its owner no longer claims is marked, and SETSLOT leaves the mark: whoever claims it
-/// next may have it, at whatever epoch.
+/// A slot that its owner no longer claims is marked as unclaimed, and SETSLOT keeps the mark: the
+/// next node to claim the slot gets it, at any epoch.
 #[test]
 fn setslot_keeps_a_slot_unclaimed() {
     let script = node_at(
@@ -148,7 +152,7 @@ fn setslot_keeps_a_slot_unclaimed() {
     ends_with(&script, &["master - 7 connected 100"]);
 }
 
-/// Such a slot does not hinder a vote either, however old the candidate's epoch is.
+/// An unclaimed slot does not block a vote, however old the candidate's config epoch is.
 #[test]
 fn an_unclaimed_slot_does_not_hinder_a_vote() {
     let candidate = |current_epoch| Claim::master(current_epoch, 2, &[1]).replica_of(A);
@@ -165,7 +169,8 @@ fn an_unclaimed_slot_does_not_hinder_a_vote() {
     ends_with(&script, &["2 hears auth-ack"]);
 }
 
-/// Whom gossip tells of is known, but written down only when something else is.
+/// A node learned from gossip is added to the view, but is saved to nodes.conf only with the next
+/// other change.
 #[test]
 fn a_node_that_gossip_tells_of_is_not_written_down_for_that() {
     let told = Said::Ping(vec![(6, Flags::MASTER)]);
@@ -173,7 +178,8 @@ fn a_node_that_gossip_tells_of_is_not_written_down_for_that() {
     ends_with(&script, &["CLUSTER NODES: {stranger}"]);
 }
 
-/// A manual failover that ends well is still under way when the new master tells everybody.
+/// A successful manual failover is still in progress when the new master broadcasts its PONG, so
+/// the PAUSED flag is set.
 #[test]
 fn a_takeover_says_paused() {
     let mut script = node_at(50, vec![asks("CLUSTER FAILOVER TAKEOVER")]);
@@ -181,8 +187,8 @@ fn a_takeover_says_paused() {
     ends_with(&script, &["mflags=1"]);
 }
 
-/// A replica that goes to an orphaned master does not write that down: if it ends before anything
-/// else changes, it comes back as its old master's.
+/// Replica migration to an orphaned master is not saved to nodes.conf: if the replica stops before
+/// any other change, it restarts as a replica of its old master.
 #[test]
 fn a_migration_is_not_written_down() {
     let mut script = node_at(0, Vec::new());
@@ -205,8 +211,8 @@ fn a_migration_is_not_written_down() {
     ends_with(&script, &[&format!("CLUSTER NODES: {believed}"), &format!("nodes.conf: {written}")]);
 }
 
-/// A replica that owns a slot deletes the slot's keys when somebody else takes it; here it has them
-/// from when it was a master.
+/// A replica that owns a slot deletes the slot's keys when another node takes the slot. Here the
+/// keys date from when it was a master.
 #[test]
 fn a_replica_deletes_the_keys_of_a_slot_of_its_own() {
     let shard = Claim::master(60, 9, &[2]);
@@ -225,8 +231,8 @@ fn a_replica_deletes_the_keys_of_a_slot_of_its_own() {
     ends_with(&script, &[":0"]);
 }
 
-/// A message tells that one node fails, which everybody hears, and where another one is, whose link
-/// is freed: what was just said on that link does not leave.
+/// One message reports a failing node, which triggers a FAIL broadcast, and a new address of
+/// another node, whose link is then freed. The FAIL just queued on that link is not sent.
 #[test]
 fn what_is_said_on_a_link_that_is_freed_does_not_leave() {
     let moved = Claim { has_moved: true, ..Claim::master(60, 0, &[]) };

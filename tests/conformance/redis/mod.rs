@@ -1,4 +1,4 @@
-//! Comparisons with single real servers that depend on real time, or on the newer servers.
+//! Comparisons with single real servers that depend on real time or need the newer server versions.
 
 mod backlog;
 mod bus;

@@ -1,4 +1,4 @@
-//! Random data commands beside the newer servers.
+//! Compares random data commands with Redis 8 and Valkey.
 
 use hashslot_core::node::Version;
 use hashslot_tests::real::random_calls;

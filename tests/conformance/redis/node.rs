@@ -1,4 +1,4 @@
-//! The commands of a cluster node, on one that knows no other.
+//! Compares the commands of a single cluster node that has no peers.
 
 use std::thread;
 use std::time::{Duration, Instant};
@@ -12,10 +12,10 @@ use hashslot_tests::real::{Mode, RealServer};
 
 use super::call;
 
-/// How long a node may take from its start until it serves.
+/// The time allowed from a node's start until it serves its slots.
 const PATIENCE: Duration = Duration::from_secs(10);
 
-/// What a node answers before it has slots; `b` is in slot 3300 and `a` in 15495.
+/// Commands to compare before all slots are assigned; `b` is in slot 3300 and `a` in 15495.
 const WITHOUT_SLOTS: &[&str] = &[
     "CLUSTER INFO",
     "CLUSTER NODES",
@@ -57,7 +57,7 @@ const WITHOUT_SLOTS: &[&str] = &[
     "CLUSTER ADDSLOTSRANGE 0 0 2 3299 3301 16383",
 ];
 
-/// What a node answers that has all slots.
+/// Commands to compare once the node owns all slots.
 const WITH_SLOTS: &[&str] = &[
     "CLUSTER INFO",
     "CLUSTER NODES",
@@ -214,8 +214,8 @@ impl Nodes {
         nodes
     }
 
-    /// The replies of both at the same age, each on a new connection; the word MYID stands for the
-    /// node's id.
+    /// Sends a command to both nodes at the same uptime, each on a new connection. A third word
+    /// `MYID` expands to the node's ID.
     fn both(&mut self, text: &str) -> [Reply; 2] {
         let mut calls = [call(text), call(text)];
         for (call, id) in calls.iter_mut().zip(&self.ids) {
@@ -231,7 +231,7 @@ impl Nodes {
         [real, self.simulated.command(self.node, &args, &mut self.trace)]
     }
 
-    /// Waits until both serve.
+    /// Waits until both nodes report `cluster_state:ok`.
     fn wait_until_up(&mut self) {
         let up = |reply: &Reply| match reply {
             Reply::Bulk(text) => text.starts_with(b"cluster_state:ok"),
@@ -255,7 +255,7 @@ impl Nodes {
     }
 }
 
-/// A reply without what differs between any two nodes: their ids, and the numbers of connections.
+/// Masks the parts of a reply that differ between any two nodes: node IDs and client IDs.
 fn masked(reply: Reply, id: &str) -> Reply {
     match reply {
         Reply::Bulk(text) => match std::str::from_utf8(&text) {
@@ -281,7 +281,7 @@ fn masked(reply: Reply, id: &str) -> Reply {
     }
 }
 
-/// The number of a connection, which HELLO tells, as 0.
+/// Replaces the client ID in a HELLO reply with 0.
 fn without_number(name: &Reply, value: Reply) -> Reply {
     match value {
         Reply::Integer(_) if *name == Reply::bulk("id") => Reply::Integer(0),

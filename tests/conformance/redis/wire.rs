@@ -13,14 +13,14 @@ use hashslot_tests::report::retry;
 
 use super::call;
 
-/// How long nobody says anything before it is thought that nothing follows.
+/// The idle time after which a reply is considered complete.
 const MOMENT: Duration = Duration::from_millis(300);
 
-/// Bytes of a client that is not let in, each on a connection of its own.
+/// Raw inputs from an unauthenticated client, each sent on its own connection.
 const RAW_WITHOUT_PASSWORD: &[&[u8]] =
     &[b"*11\r\n", b"*10\r\n", b"*1\r\n$16385\r\n", b"*1\r\n$16384\r\n", b"PING\r\nPING\r\n"];
 
-/// Bytes of clients, each on a connection of its own.
+/// Raw inputs, each sent on its own connection.
 const RAW: &[&[u8]] = &[
     b"GET / HTTP/1.1\r\nHost: x\r\nFoo: bar\r\n\r\n",
     b"POST / HTTP/1.1\r\nHost: x\r\n\r\n",
@@ -51,7 +51,7 @@ fn compare_raw(server: &RealServer, host: &Host, sent: &[&[u8]]) {
     let long = [b"x".repeat(70_000), [b"*".to_vec(), b"1".repeat(70_000)].concat()];
     for bytes in sent.iter().copied().chain(long.iter().map(|bytes| &bytes[..])) {
         let shown = bytes[..bytes.len().min(60)].escape_ascii();
-        // A late process may not have answered within the first, short time.
+        // A delayed process may miss the first, short timeout.
         let mut quiet = [MOMENT, MOMENT * 10].into_iter();
         let same = retry(&shown.to_string(), 2, || {
             let quiet = quiet.next().unwrap();

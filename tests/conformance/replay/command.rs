@@ -1,4 +1,4 @@
-//! `hashslot replay` as a person and a program meet it: exit codes, reports, Ctrl-C.
+//! The command-line behavior of `hashslot replay`: exit codes, reports, Ctrl-C.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
@@ -138,7 +138,7 @@ fn a_lesson_with_mistakes_is_not_played() {
     assert!(text(&output.stderr).contains("made.md has mistakes"), "{}", text(&output.stderr));
 }
 
-/// What the processes of a replay have made below its folder for temporary files.
+/// The run directories that a replay has created in the temporary folder `folder`.
 fn made(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).expect("the folder is there").flatten();
     let all: Vec<PathBuf> =
@@ -146,7 +146,7 @@ fn made(folder: &Path) -> Vec<PathBuf> {
     all.into_iter().filter(|path| path.join("7000").exists()).collect()
 }
 
-/// The numbers of the processes that were started in a folder.
+/// The PIDs of the processes whose working directory is under `folder`.
 fn processes_in(folder: &Path) -> Vec<u32> {
     let all = fs::read_dir("/proc").expect("it is there").flatten();
     let numbers = all.filter_map(|entry| entry.file_name().to_str()?.parse().ok());

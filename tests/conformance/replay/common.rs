@@ -1,4 +1,4 @@
-//! Lessons made for one test, and the binary that replays them.
+//! Helpers that build ad hoc lessons and run `hashslot replay` on them.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -8,16 +8,16 @@ use std::sync::Arc;
 use hashslot_core::lesson::Lesson;
 use hashslot_tests::binary;
 
-/// A folder that is empty, for one test.
+/// Creates an empty folder for one test.
 pub fn folder(name: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("replay").join(name);
-    // It is there if the test ran before.
+    // The folder exists if the test ran before.
     let _ = fs::remove_dir_all(&folder);
     fs::create_dir_all(&folder).expect("a folder for the test");
     folder
 }
 
-/// A lesson on a stage, with these lines in its one block.
+/// Returns the source of a lesson with the cluster `stage` and one lab block of `lines`.
 pub fn source(stage: &str, lines: &[&str]) -> String {
     let lines = lines.join("\n");
     format!(
@@ -31,7 +31,7 @@ pub fn lesson(stage: &str, lines: &[&str]) -> Arc<Lesson> {
     Arc::new(lesson.unwrap_or_else(|mistakes| panic!("{mistakes:?}")))
 }
 
-/// Runs `hashslot replay` in a folder in which there is the lesson `made.md`.
+/// Writes `lesson` to `made.md` in `folder` and builds the `hashslot replay` command for it.
 pub fn command(folder: &Path, lesson: &str, args: &[&str]) -> Command {
     fs::write(folder.join("made.md"), lesson).expect("the folder is writable");
     let mut command = Command::new(binary());

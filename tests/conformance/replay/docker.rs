@@ -1,4 +1,4 @@
-//! In containers: a lesson is equal there, too, and nothing is left.
+//! Replay in Docker: a lesson is equal in containers too, and none is left behind.
 
 use std::process::Stdio;
 
@@ -23,7 +23,7 @@ fn a_lesson_is_equal_in_containers_and_leaves_none() {
         "7004> GET user:1",
     ];
     let args = ["--on", "docker", "--image", &image()[..]];
-    // A machine with other work may be too late for a moment: such a play is not repeated the same.
+    // A busy machine may miss a deadline, so a differing run is retried once.
     for attempt in 1..=2 {
         let child = command(&folder("docker"), &source(STAGE, &lines), &args)
             .stdout(Stdio::piped())

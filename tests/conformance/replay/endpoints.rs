@@ -1,4 +1,4 @@
-//! On clusters that speak of their nodes by names, by ports alone, or by IPv6 addresses.
+//! Replay on clusters that announce their nodes by hostname, by port only, or by IPv6 address.
 
 use std::thread;
 use std::time::{Duration, Instant};
@@ -21,7 +21,7 @@ fn eventually(what: &str, mut is_so: impl FnMut() -> bool) {
     }
 }
 
-/// A lesson that is equal on a cluster whose nodes are all found.
+/// Asserts that a replay through `host` finds all nodes and is equal.
 fn is_played(servers: &Servers, stage: &str, lines: &[&str], host: &str) {
     let on = format!("{host}:{}", servers.port(0));
     let folder = folder(&format!("endpoints-{}", servers.port(0)));

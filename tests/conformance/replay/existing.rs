@@ -1,4 +1,4 @@
-//! On a cluster that exists already and belongs to somebody else: it is left as it was.
+//! Replay on an existing cluster that hashslot does not own, which must be left unchanged.
 
 use std::net::{SocketAddr, TcpListener};
 use std::process::Output;
@@ -18,7 +18,7 @@ const STAGE: &str = "{ masters: 3, replicas: 1, node-timeout: 5s }";
 const PATIENCE: Duration = Duration::from_secs(5);
 const SECRET: &str = "correct horse";
 
-/// The cluster of another person.
+/// A running cluster that the replay treats as a user's own.
 struct Foreign {
     cluster: Cluster,
 }
@@ -45,7 +45,7 @@ impl Foreign {
         self.connect(port).say(words).expect("the node answers")
     }
 
-    /// Every key of every master, sorted.
+    /// The keys of all masters, sorted.
     fn keys(&self) -> Vec<String> {
         let mut keys = Vec::new();
         for port in 7000..7003 {
@@ -121,7 +121,7 @@ fn what_changes_the_cluster_needs_leave(foreign: &Foreign) {
     assert_eq!(code(&allowed), 0, "{}", shown(&allowed));
     let Reply::Array(role) = foreign.say(7003, &["ROLE"]) else { panic!("no role") };
     assert_eq!(role[0], Reply::bulk("master"));
-    // Back to what it was, for whoever owns it.
+    // Restore the original roles.
     assert_eq!(foreign.say(7000, &["CLUSTER", "FAILOVER"]), Reply::ok());
     for _ in 0..600 {
         if has_its_old_shape(foreign) {
@@ -132,8 +132,8 @@ fn what_changes_the_cluster_needs_leave(foreign: &Foreign) {
     panic!("7000 does not become master again, with a replica that it knows of");
 }
 
-/// Whether 7000 is a master again, and knows a replica of each master: it hears of its own
-/// only with the next message from there, which may take half of node-timeout.
+/// Whether 7000 is a master again and sees a replica for each master. It learns of its own replica
+/// only from that node's next message, which may take half the node timeout.
 fn has_its_old_shape(foreign: &Foreign) -> bool {
     let Reply::Array(role) = foreign.say(7000, &["ROLE"]) else { panic!("no role") };
     let Reply::Array(ranges) = foreign.say(7000, &["CLUSTER", "SLOTS"]) else { panic!("no slots") };

@@ -1,12 +1,11 @@
-//! Golden scripts on real processes: each is played as the lesson that it is, on a real cluster and
-//! on simulated ones.
+//! Replays golden scripts as lessons on real processes and on simulated clusters.
 //!
-//! `HASHSLOT_SCRIPTS` says how many are played, evenly chosen from those whose path contains
-//! `SCRIPT`; `make soak` plays all. Each must be `equal`. Several are played at once, so real nodes
-//! may be late: one that is not equal is repeated alone, at most twice.
+//! `HASHSLOT_SCRIPTS` sets how many run, evenly spaced among those whose path contains `SCRIPT`;
+//! `make soak` runs all. Each must be `equal`. Several run concurrently, so real nodes may be
+//! delayed: a script that is not equal is retried alone, at most twice.
 //!
-//! Not played are scripts with a step that real nodes cannot do, those that EVIDENCE.md lists with
-//! a reason, and those that name an address outside of this machine.
+//! Skipped are scripts with a step that real nodes cannot perform, those that EVIDENCE.md lists
+//! with a reason, and those that name a non-loopback address.
 
 use std::fs;
 use std::net::IpAddr;
@@ -24,14 +23,14 @@ use serde_json::Value;
 
 use super::common::{command, folder, text};
 
-/// As many are played if nothing is said.
+/// The default number of scripts to run.
 const BY_DEFAULT: usize = 16;
-/// As many play at once: most of their time is waiting.
+/// The number of scripts that run concurrently; they mostly wait.
 const AT_ONCE: usize = 4;
 const PAGE: &str = "EVIDENCE.md";
 const HEADING: &str = "## Golden scripts beside real processes";
 
-/// The scripts of which EVIDENCE says why they differ.
+/// The scripts that EVIDENCE.md lists as known to differ.
 fn excused() -> Vec<String> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(PAGE);
     let page = fs::read_to_string(path).expect("the page is there");
@@ -63,7 +62,7 @@ fn play(found: &Found) -> Value {
     serde_json::from_str(&json).unwrap_or_else(|_| panic!("{name}: {}", text(&output.stderr)))
 }
 
-/// Whether a call of the script names an address that is not on this machine.
+/// Whether a command in the script names a non-loopback IP address, or migrates to a hostname.
 fn names_strangers(found: &Found) -> bool {
     let is_strange = |line: &str| {
         let Ok(Line::Step(Step::Command { args, .. })) = Line::parse(line) else { return false };
@@ -88,7 +87,7 @@ fn needs_the_simulator(found: &Found) -> bool {
     })
 }
 
-/// The error is the report of a play that is `different` or `incomplete`.
+/// Replays a script. The error is the report of a `different` or `incomplete` run.
 fn play_equal(found: &Found) -> Result<(), String> {
     let report = play(found);
     match report["outcome"].as_str() {

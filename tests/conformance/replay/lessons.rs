@@ -1,13 +1,12 @@
-//! The lessons that come with the program, at a fast pace on processes and in containers, and the
-//! table of that.
+//! Replays the built-in lessons with `--fast` on processes and in containers, and generates the
+//! table of results.
 //!
-//! Each is played on one of the two, in turns; on both if `HASHSLOT_SCRIPTS` is set, as by
-//! `make soak`, and with `UPDATE_GOLDEN=1`.
+//! Lessons alternate between the two targets. Each runs on both if `HASHSLOT_SCRIPTS` is set, as by
+//! `make soak`, or with `UPDATE_GOLDEN=1`.
 //!
-//! A few play at once on each target, for most of the time is waiting. A lesson that differs is
-//! played once more, and has to be equal then: here time is real, and a machine with other work may
-//! be too late for a moment; a rule that is wrong is wrong every time. With `UPDATE_GOLDEN=1` the
-//! table is written anew.
+//! A few run concurrently on each target, since they mostly wait. A lesson that differs is retried
+//! once and must then be equal: a busy machine may miss a deadline, but a wrong rule differs every
+//! time. `UPDATE_GOLDEN=1` regenerates the table.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -26,16 +25,16 @@ use serde_json::Value;
 use super::common::text;
 
 const TARGETS: [&str; 2] = ["processes", "docker"];
-/// As many play at once on a target.
+/// The number of lessons that run concurrently on a target.
 const AT_ONCE: usize = 3;
-/// Whoever writes the table does so alone.
+/// Serializes writes to the table.
 static TABLE: Mutex<()> = Mutex::new(());
 
 fn page() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/replayed.md")
 }
 
-/// How a lesson went.
+/// The replay report of one lesson.
 struct Row {
     lesson: &'static Shelf,
     report: Value,
@@ -59,7 +58,7 @@ impl Row {
         self.report["outcome"] == "equal"
     }
 
-    /// As a row of the table.
+    /// Formats the report as a Markdown table row.
     fn line(&self) -> String {
         let explained = self.report["explained"].as_array().expect("it is a list");
         let mut rules: Vec<&str> =
@@ -74,7 +73,7 @@ impl Row {
     }
 }
 
-/// Whether the lesson at this place of the shelf is played on a target.
+/// Whether the built-in lesson at `index` runs on the target `on`.
 fn is_played(index: usize, on: &str) -> bool {
     if let Ok(wanted) = std::env::var("SCRIPT") {
         return SHELF[index].file.contains(&wanted);
@@ -84,7 +83,8 @@ fn is_played(index: usize, on: &str) -> bool {
     is_turn || is_told("HASHSLOT_SCRIPTS") || is_told("UPDATE_GOLDEN")
 }
 
-/// Those of a target, in the order of the shelf; the longest begin first.
+/// Replays the lessons selected for a target and returns the reports in course order. The last,
+/// longest lessons start first.
 fn replay_all(on: &str) -> Vec<Row> {
     let played = SHELF.iter().enumerate().filter(|(index, _)| is_played(*index, on));
     let played: Vec<&'static Shelf> = played.map(|(_, lesson)| lesson).rev().collect();
@@ -117,7 +117,7 @@ fn shipped_lessons_are_equal_in_containers() {
     all_are_equal("docker");
 }
 
-/// Plays all lessons on a target.
+/// Replays the lessons on a target and asserts that all are equal.
 fn all_are_equal(on: &str) {
     if !can_cut() {
         return;
@@ -136,7 +136,7 @@ fn all_are_equal(on: &str) {
     }
 }
 
-/// Writes the rows of one target; those of the others stay.
+/// Updates the table rows of one target and keeps the others.
 fn write(on: &str, rows: &[Row]) {
     if rows.is_empty() {
         return;

@@ -1,5 +1,5 @@
-//! The same lesson on a real cluster and on simulated ones: what the comparison finds, what it
-//! reports, and what it leaves behind.
+//! `hashslot replay`, which runs a lesson on a real cluster and on simulated ones: its comparison,
+//! its reports and its cleanup.
 
 mod command;
 mod common;

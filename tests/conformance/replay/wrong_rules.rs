@@ -1,6 +1,6 @@
-//! A rule of the simulator that is wrong on purpose is found, at the right step, and with the right
-//! rule of `docs/FIDELITY.md`. The same play is equal beside a simulator that is right, so it is
-//! the rule that is found, and not something else.
+//! Mutation tests for replay: a deliberately wrong simulator rule must be detected at the right
+//! step and attributed to the right rule of `docs/FIDELITY.md`. The same real run must equal the
+//! correct simulator, which shows that the mutation is the cause.
 
 use std::sync::Arc;
 
@@ -18,13 +18,13 @@ use hashslot_tests::report::retry;
 use super::common::lesson;
 
 const STAGE: &str = "{ masters: 3, replicas: 1, node-timeout: 1s, seed: 7 }";
-/// Nobody is taken for dead within the few seconds of a lesson here.
+/// A cluster whose node timeout is too long for any node to be marked as failing during a test.
 const PATIENT: &str = "{ masters: 3, replicas: 1, node-timeout: 15s, seed: 7 }";
-/// As often a play is repeated that shows more than the one wrong rule: a machine with other work
-/// may be too late for a moment.
+/// The number of attempts for a real run that differs from the correct simulator too: a busy
+/// machine may miss a deadline.
 const ATTEMPTS: u32 = 3;
 
-/// The lesson as it goes beside a simulator with these rules.
+/// Calls `act` with the replay plan of `lesson` under the simulator rules `profile`.
 fn with_plan<T>(lesson: &Arc<Lesson>, profile: Profile, act: impl FnOnce(Plan) -> T) -> T {
     let against =
         Against { target: "processes".to_owned(), version: "7.0".to_owned(), warnings: Vec::new() };
@@ -43,7 +43,8 @@ fn simulated(lesson: &Arc<Lesson>, profile: Profile) -> Simulated {
     with_plan(lesson, profile, |plan| simulate_all(&plan)).expect("nobody stops it")
 }
 
-/// One play on real nodes, beside the right rules and beside the wrong ones.
+/// Runs the lesson once on real nodes and compares that run with the correct and the mutated
+/// simulation.
 fn play(program: &Program, lesson: &Arc<Lesson>, sides: [&Simulated; 2]) -> [Report; 2] {
     let pace = Pace::as_written(lesson.front.cluster.node_timeout);
     let cluster = Cluster::start(program, &setup_of(&lesson.front));
@@ -52,7 +53,8 @@ fn play(program: &Program, lesson: &Arc<Lesson>, sides: [&Simulated; 2]) -> [Rep
     sides.map(|side| with_plan(lesson, Profile::REDIS_7_0, |plan| report(plan, &real, side)))
 }
 
-/// Plays lines on real nodes; the first difference from a simulator with these rules.
+/// Runs `lines` on real nodes and returns the first difference from a simulator with the rules
+/// `wrong`.
 fn first_difference(program: &Program, stage: &str, lines: &[&str], wrong: Profile) -> Difference {
     let lesson = lesson(stage, lines);
     let [right, wrong] = [Profile::REDIS_7_0, wrong].map(|profile| simulated(&lesson, profile));
@@ -117,8 +119,8 @@ fn a_cut_of_datagrams_is_found() {
     if !can_cut() {
         return;
     }
-    // What a replica says is lost, and with it that it got the first write. So the second one
-    // waits, unless messages are datagrams.
+    // The replica's packets are lost, including the TCP ACK for the first write. So the second
+    // write stalls, unless messages are modeled as datagrams.
     let lines = [
         "7004> READONLY",
         "7001> SET user:1 early",

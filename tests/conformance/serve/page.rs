@@ -1,6 +1,6 @@
-//! The page watches a served cluster: what real clients are told is seen, what is done on the page
-//! happens to them, its clock can be stopped, its past can be looked at, and what was recorded is
-//! played again to the same end.
+//! The web app attached to a served cluster: it shows the replies to real clients, its faults
+//! affect those clients, it can pause the clock and browse the past, and a recorded session replays
+//! to the same digest.
 
 use std::process::Command;
 use std::sync::Arc;
@@ -12,10 +12,10 @@ use hashslot_tests::browser::{
 };
 use serde_json::json;
 
-/// A key of the last master's, and its slot.
+/// A key owned by the last master, and its slot.
 const FOREIGN: (&str, u16) = ("foo", 12182);
 
-/// Writes down each redirect that the stage shows, from now on.
+/// JavaScript that records each redirect drawn on the stage in `window.redirects`.
 const WATCH: &str = "
     window.redirects = [];
     new MutationObserver(() => document.querySelectorAll('#stage [data-what]').forEach((it) => {
@@ -23,7 +23,7 @@ const WATCH: &str = "
     })).observe(document.body, { childList: true, subtree: true });
     return true;";
 
-/// A served cluster, and a page that watches it.
+/// Starts a browser and a served cluster, and opens the web app on it.
 async fn watched() -> Option<(Browser, Served, Page)> {
     let browser = Browser::start().await?;
     let served = Served::start(&[]);
@@ -38,7 +38,7 @@ async fn open(browser: &Browser, served: &Served) -> Page {
     page
 }
 
-/// Picks an item of the menu of a node.
+/// Selects an item from a node's context menu.
 async fn pick(page: &Page, port: u16, item: &str) {
     page.evaluate(&format!(
         "document.querySelector(\"#stage .node[data-port='{port}']\").focus(); return true;"
@@ -82,7 +82,7 @@ async fn a_fault_from_the_page_acts_on_connected_clients() {
     pick(&page, served.first_port, "Stop process").await;
     assert!(caller.hear(GLANCE * 10).is_err(), "its connection ends");
     page.find(&format!("#stage .node.gone[data-port='{}']", served.first_port)).await;
-    // Its replica takes over, and the page shows it without being asked.
+    // The replica takes over, and the page updates by itself.
     page.find(&format!("#stage .node.master[data-port='{}']", served.port(3))).await;
     let mut other = Caller::to(served.port(3));
     assert_eq!(other.ask("SET a 1").unwrap().split(' ').next(), Some("-MOVED"));
@@ -112,7 +112,7 @@ async fn under_load_the_page_draws_a_few_and_stays_at_hand() {
     });
     page.find("#stage .message").await;
     page.wait_for_value("return document.querySelectorAll('.redirects li').length === 8;").await;
-    // Frames of the page, and what is drawn in them, for two seconds.
+    // Count the frames, and the most messages drawn in one, for two seconds.
     let frames = "return new Promise((found) => {
         let [frames, most, end] = [0, 0, performance.now() + 2000];
         const frame = (now) => {
@@ -157,7 +157,7 @@ async fn the_past_is_looked_at_while_clients_go_on() {
     page.wait_for_text("#past", "The past; your clients keep running").await;
     let before = page.evaluate("return document.querySelector('#clock').textContent;").await;
     assert_eq!(caller.ask("SET bar 1").unwrap(), "+OK", "a client goes on");
-    // What is tried there touches nobody.
+    // A fault applied in the past does not affect real clients.
     pick(&page, served.first_port, "Stop process").await;
     page.wait_for_text("#past", "A run of your own").await;
     assert_eq!(caller.ask("GET bar").unwrap(), "$1");

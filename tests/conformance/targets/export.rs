@@ -1,4 +1,5 @@
-//! What `hashslot export` writes starts a real cluster, and `hashslot capture` finds the same one.
+//! The output of `hashslot export` starts a real cluster, and `hashslot capture` recovers the same
+//! topology.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -10,7 +11,7 @@ use hashslot_tests::real::RealServer;
 use hashslot_tests::report::skip;
 use serde_json::Value;
 
-/// A cluster that nobody would get from `redis-cli --cluster create`.
+/// A lesson with an uneven topology that `redis-cli --cluster create` would not produce.
 const UNEVEN: &str = "\
 ---
 format: 1
@@ -76,7 +77,7 @@ fn hashslot(folder: &Path, args: &[&str]) -> String {
     done(Command::new(binary()).args(args).current_dir(folder).output().expect("it runs"))
 }
 
-/// What makes the lab: its nodes, and the steps that build it.
+/// The lines of a lesson that define its cluster: the nodes, and the steps that build it.
 fn lab_of(lesson: &str) -> Vec<&str> {
     let is_of_lab = |line: &&str| {
         line.starts_with("cluster:") || line.starts_with("$ ") || line.contains("> CLUSTER ")
@@ -84,7 +85,7 @@ fn lab_of(lesson: &str) -> Vec<&str> {
     lesson.lines().filter(is_of_lab).filter(|line| !line.ends_with("CLUSTER NODES")).collect()
 }
 
-/// A command that logs in as the user who may do everything.
+/// Runs hashslot over TLS as the `admin` user.
 fn as_admin(folder: &Path, args: &[&str]) -> Output {
     let password = fs::read_to_string(folder.join("secrets/admin.password")).expect("a password");
     Command::new(binary())
@@ -96,7 +97,7 @@ fn as_admin(folder: &Path, args: &[&str]) -> Output {
         .expect("it runs")
 }
 
-/// The script is as good as one that is written by hand.
+/// Asserts that the script passes shellcheck.
 fn assert_clean(folder: &Path) {
     let mut command = Command::new("shellcheck");
     match command.args(["--exclude=SC2317", "c.sh"]).current_dir(folder).output() {
@@ -109,13 +110,13 @@ fn say(folder: &Path, word: &str) -> Output {
     Command::new("sh").args(["c.sh", word]).current_dir(folder).output().expect("there is sh")
 }
 
-/// Starts the nodes of a script, asks something, and stops them.
+/// Starts the script's cluster, calls `ask`, and stops the cluster.
 fn with_script<T>(folder: &Path, ask: impl FnOnce() -> T) -> T {
     let say = |word| say(folder, word);
     assert_clean(folder);
     let started = say("start");
     let asked = ask();
-    // A second start finds all as it is.
+    // Starting is idempotent.
     let again = say("start");
     let stopped = say("stop");
     assert!(done(started).contains("The cluster is ready."));
@@ -222,7 +223,7 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the repository")
 }
 
-/// The containers of a file, which go with it.
+/// A Docker Compose project, torn down on drop.
 struct Composed<'a> {
     compose: PathBuf,
     folder: &'a Path,

@@ -73,7 +73,7 @@ impl Drop for Pods {
     }
 }
 
-/// A script of the ConfigMap, changed to run beside the other pods.
+/// Extracts a script from the ConfigMap and adapts it to run on one host with the other pods.
 fn script(resources: &str, name: &str) -> String {
     let (_, rest) = resources.split_once(&format!("  {name}: |\n")).unwrap();
     let lines = rest.lines().take_while(|line| line.is_empty() || line.starts_with("    "));

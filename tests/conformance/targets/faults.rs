@@ -1,4 +1,4 @@
-//! Each fault, on each target: its effect is seen from outside, and seen to go.
+//! Tests each fault on each target: its effect is observable, and disappears when it is healed.
 
 use std::io::ErrorKind;
 use std::net::TcpStream;
@@ -18,12 +18,12 @@ pub fn setup(masters: u16, replicas: u16) -> Setup {
     setup
 }
 
-/// A cluster on processes, if there are any here.
+/// Starts a cluster of processes; `None` if redis-server is not installed.
 fn on_processes(setup: &Setup) -> Option<Cluster> {
     Some(start(&Target::Processes(program()?), setup))
 }
 
-/// The same on docker.
+/// Starts a cluster of containers; `None` if Docker is not available.
 fn on_docker(setup: &Setup) -> Option<Cluster> {
     Some(start(&Target::Docker(engine::docker()?), setup))
 }
@@ -44,23 +44,23 @@ fn condition(text: &str) -> Condition {
     Condition::parse(text).unwrap_or_else(|error| panic!("{text}: {error}"))
 }
 
-/// Does a line, and says what it printed.
+/// Runs a script line and returns its output.
 pub fn printed(cluster: &mut Cluster, line: &str) -> String {
     let line: Line = Line::parse(line).unwrap_or_else(|error| panic!("{line}: {error}"));
     cluster.perform(&line).join("\n")
 }
 
-/// Does lines that must print nothing.
+/// Runs script lines and asserts that they print nothing.
 pub fn quietly(cluster: &mut Cluster, lines: &[&str]) {
     for line in lines {
         assert_eq!(printed(cluster, line), "", "{line}");
     }
 }
 
-/// A key of 7000, the first of three masters.
+/// A key owned by 7000, the first of three masters.
 const KEY: &str = "{06S}";
 
-/// How an attempt to connect to a node ends.
+/// Attempts a TCP connection to a node's client port.
 pub fn knock(cluster: &Cluster, node: u16) -> Result<(), ErrorKind> {
     let door = cluster.nodes().door(port(node)).expect("it has an address");
     let patience = Duration::from_millis(300);
@@ -92,10 +92,10 @@ fn a_killed_node_refuses_and_comes_back_with_what_is_left_on_its_disk(mut cluste
     quietly(&mut cluster, &["$ kill 7000", "$ restart 7000 without nodes.conf"]);
     printed(&mut cluster, "7000> PING");
     assert_ne!(printed(&mut cluster, "7000> CLUSTER MYID"), id);
-    // A node that stands still can be killed as well.
+    // A paused node can be killed too.
     quietly(&mut cluster, &["$ pause 7000", "$ kill 7000", "$ restart 7000"]);
     assert_eq!(knock(&cluster, 7000), Ok(()));
-    // One that was told to end is not killed, but started again all the same.
+    // A node that has shut down by itself can be restarted too.
     printed(&mut cluster, "7000> PING");
     assert!(printed(&mut cluster, "7000> SHUTDOWN NOSAVE").contains("closed the connection"));
     quietly(&mut cluster, &["$ restart 7000"]);
@@ -129,9 +129,9 @@ fn a_new_node_joins_under_its_own_name(mut cluster: Cluster) {
     assert!(seen.contains("127.0.0.1:7007@17007"), "{seen}");
 }
 
-/// How long it takes a node to hear from another one: from its port for clients, to which MIGRATE
-/// goes, and which says that the slot is not its own. A process has no address of its own there, so
-/// for processes it is the bus.
+/// Measures the round trip from 7000 to 7001 with a MIGRATE, which 7001 rejects because it does not
+/// own the slot. A process has no source address of its own for MIGRATE, so on processes the
+/// cluster bus is measured instead.
 fn round_trip(cluster: &mut Cluster) -> Duration {
     let nodes = cluster.nodes();
     if nodes.pid(port(7000)).is_some() {
@@ -148,9 +148,9 @@ fn round_trip(cluster: &mut Cluster) -> Duration {
     took
 }
 
-/// The same on the bus, by the clock of the node that asks: from a ping that is seen pending to its
-/// pong. A pong whose ping was never seen took no time that can be seen; gossip refreshes the time
-/// of a pong, too, but in whole seconds.
+/// Measures the bus round trip from 7000 to 7001 on 7000's clock: from a ping observed as pending
+/// to its pong. A pong whose ping was never observed counts as zero. Gossip also refreshes the pong
+/// time, but only in whole seconds, so such values are ignored.
 fn bus_round_trip(cluster: &mut Cluster) -> Duration {
     let (mut sent_ms, mut heard_ms, mut took_ms) = (0, None, None);
     await_row(cluster, 7000, 7001, |seen| {
@@ -170,7 +170,8 @@ fn bus_round_trip(cluster: &mut Cluster) -> Duration {
     Duration::from_millis(took_ms.expect("the last look has it"))
 }
 
-/// Looks at what a node knows of another until this holds of it; what it was then.
+/// Polls the CLUSTER NODES entry that `by` has for `of` until the predicate holds, and returns that
+/// entry.
 fn await_row(cluster: &mut Cluster, by: u16, of: u16, mut is_so: impl FnMut(&Row) -> bool) -> Row {
     let id = cluster.id_of(port(of)).expect("it has an id");
     let begun = Instant::now();
@@ -228,7 +229,7 @@ fn messages_of_one_kind_are_missed_from_one_sender_only(mut cluster: Cluster) {
     await_row(&mut cluster, 7001, 7000, |seen| seen.ping_sent_ms == 0);
 }
 
-/// When a node opened its link to another one.
+/// The creation time of the outbound bus link from `by` to `to`, from CLUSTER LINKS.
 fn opened_at(cluster: &mut Cluster, by: u16, to: u16) -> Option<i64> {
     let id = cluster.id_of(port(to)).expect("it has an id").to_string();
     let Some(Reply::Array(links)) = cluster.ask_node(port(by), &["CLUSTER", "LINKS"]) else {
@@ -254,8 +255,8 @@ fn links_that_break_are_opened_anew(mut cluster: Cluster) {
     let before = [7001, 7002].map(|to| opened_at(&mut cluster, 7000, to));
     assert!(before.iter().all(Option::is_some), "{before:?}");
     assert_eq!(printed(&mut cluster, &format!("7000> SET {KEY} v")), "OK");
-    // In a container: it keeps the connection of a MIGRATE for a while, and opens another when that
-    // has ended.
+    // In a container the node caches its MIGRATE connection for a while, and reconnects once it is
+    // closed.
     round_trip(&mut cluster);
     cluster.nodes_mut().sever(port(7000), port(7001)).expect("it can be done as root");
     assert!(
@@ -275,7 +276,7 @@ fn links_that_break_are_opened_anew(mut cluster: Cluster) {
     quietly(&mut cluster, &["$ run until settled within 20s"]);
 }
 
-/// Shows something on both targets.
+/// Generates a test for each function on both targets.
 macro_rules! on_each_target {
     ($($name:ident on $masters:literal masters;)*) => {
         mod processes {

@@ -1,4 +1,5 @@
-//! Nothing is left behind, however a run ends; and nobody else's things are touched.
+//! Nothing is left behind however a run ends, and unrelated processes and containers are not
+//! touched.
 
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
@@ -14,13 +15,14 @@ use hashslot_tests::binary;
 use hashslot_tests::live::engine::{Witness, docker, image};
 use hashslot_tests::live::program;
 
-/// Whoever leaves something behind on purpose does so alone: `clean` removes what anybody has left.
+/// Serializes the tests that leak resources on purpose, because `clean` removes the leftovers of
+/// every run.
 fn alone() -> MutexGuard<'static, ()> {
     static ALONE: Mutex<()> = Mutex::new(());
     ALONE.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// A process that holds a stage, and what can be seen of it.
+/// A process of the `stage` helper, with the addresses and PIDs of the nodes that it holds.
 struct Stage {
     child: Child,
     folder: PathBuf,
@@ -29,7 +31,7 @@ struct Stage {
 }
 
 impl Stage {
-    /// Waits until its nodes are up.
+    /// Starts the helper and waits until its nodes are up.
     fn start(words: &[&str]) -> Stage {
         static COUNT: AtomicU32 = AtomicU32::new(0);
         let count = COUNT.fetch_add(1, Ordering::Relaxed);
@@ -64,7 +66,7 @@ impl Stage {
         writeln!(input, "{line}").expect("it listens");
     }
 
-    /// Waits for its end, though its input goes on.
+    /// Waits for the process to exit while keeping its stdin open.
     fn wait(&mut self) -> ExitStatus {
         let _input = self.child.stdin.take();
         let begun = Instant::now();
@@ -77,13 +79,13 @@ impl Stage {
         }
     }
 
-    /// Ends its input, and waits for its end.
+    /// Closes stdin and waits for the process to exit.
     fn end(&mut self) -> ExitStatus {
         drop(self.child.stdin.take());
         self.child.wait().expect("it has ended")
     }
 
-    /// What there is of its nodes that are processes.
+    /// Lists the remaining folders, processes and nftables tables of a run on processes.
     fn traces(&self) -> Vec<String> {
         let folders = fs::read_dir(&self.folder).expect("the folder is there").flatten();
         let folders = folders.map(|entry| entry.path().display().to_string());
@@ -105,7 +107,7 @@ impl Stage {
 
 impl Drop for Stage {
     fn drop(&mut self) {
-        // Both may be gone already.
+        // The process and the folder may be gone already.
         let _ = self.child.kill();
         let _ = self.child.wait();
         let _ = fs::remove_dir_all(&self.folder);
@@ -133,7 +135,7 @@ fn children_of(pid: u32) -> Vec<u32> {
     String::from_utf8_lossy(&listed).split_whitespace().flat_map(str::parse).collect()
 }
 
-/// The tables of the firewall of this machine that have our name.
+/// The nftables tables whose name starts with `hashslot`.
 fn tables() -> Vec<String> {
     let path = format!("{}:/usr/sbin:/sbin", std::env::var("PATH").unwrap_or_default());
     let listed = Command::new("nft").args(["list", "tables"]).env("PATH", path).output();
@@ -143,7 +145,7 @@ fn tables() -> Vec<String> {
     names.filter(|name| name.starts_with("hashslot")).map(str::to_owned).collect()
 }
 
-/// Runs `hashslot clean`, with leftovers in this folder; what it told.
+/// Runs `hashslot clean` with `folder` as the temporary directory and returns its output.
 fn clean(folder: &Path) -> String {
     let cleaned = Command::new(binary()).arg("clean").env("TMPDIR", folder).output();
     let cleaned = cleaned.expect("the binary runs");
@@ -156,7 +158,7 @@ fn answers(place: &str) -> bool {
     TcpStream::connect_timeout(&place, Duration::from_millis(500)).is_ok()
 }
 
-/// The words for the stage in containers; `None` if there is no engine.
+/// The `stage` helper's argument for running in containers; `None` if Docker is not available.
 fn containers() -> Option<String> {
     docker().map(|_| format!("docker={}", image()))
 }
@@ -273,7 +275,7 @@ fn clean_removes_processes_of_the_dead_and_nothing_else() {
     let mut killed = Stage::start(&["processes", "keep"]);
     assert!(killed.end().success());
     assert!(killed.places.iter().all(|place| answers(place)), "it was told to leave its nodes");
-    // With the shell that would clear up after it gone as well, nobody is left who knows.
+    // Kill the reaper shell too, so that nothing cleans up after the run.
     let mut orphaned = Stage::start(&["processes"]);
     let nodes = orphaned.pids.clone();
     let others = children_of(orphaned.pid()).into_iter().filter(|pid| !nodes.contains(pid));

@@ -1,4 +1,4 @@
-//! A lesson holds in containers; whether all do, and how they compare, is for `replay`.
+//! One lesson passes in containers. The `replay` tests cover all lessons.
 
 use std::sync::Arc;
 
@@ -7,7 +7,8 @@ use hashslot_core::lab::{SHELF, setup_of};
 use hashslot_core::lesson::{Colour, Lesson, render_all};
 use hashslot_tests::live::engine::docker;
 
-/// It shows redirects of all kinds, and so that addresses and ids are put into its own terms.
+/// This lesson shows every kind of redirect, so it exercises the translation of addresses and node
+/// IDs.
 const LESSON: &str = "redirects";
 
 #[test]

@@ -1,4 +1,4 @@
-//! What is done to real nodes is seen from outside, on every target, and nothing is left behind.
+//! Real targets (processes and Docker): faults have observable effects, and nothing is left behind.
 
 mod export;
 #[cfg(target_os = "linux")]

@@ -1,4 +1,4 @@
-//! What can be wrong with a target is told, with its remedy.
+//! Each error of a target is reported with its remedy.
 
 use std::fs;
 use std::net::{Ipv4Addr, TcpListener};
@@ -37,7 +37,8 @@ fn no_engine_and_an_address_that_is_none_are_told() {
     assert!(other.to_string().contains("forward its socket"), "{other}");
 }
 
-/// A copy of the stage, run by nobody if we are root: root may use every socket.
+/// Root may use any socket, so as root the test runs a copy of the `stage` helper as the user
+/// `nobody`.
 #[test]
 fn a_socket_that_one_may_not_use_is_told() {
     let folder = std::env::temp_dir().join(format!("hashslot-socket-{}", std::process::id()));
@@ -109,7 +110,7 @@ fn a_port_in_use_is_told_and_is_none_of_a_containers_business() {
     }
 }
 
-/// As it is with an engine in a virtual machine, or on another one.
+/// This is the case when the Docker daemon runs in a virtual machine or on another host.
 #[test]
 fn containers_out_of_reach_are_met_at_published_ports() {
     let Some(docker) = docker() else { return };

@@ -1,15 +1,14 @@
-//! Golden scripts: what they are, how they are played, and what remains of a run, its digest.
+//! Golden scripts: parsing, running, and computing the digest of a run.
 //!
-//! A script shows one claim. Its first line says it, `# Pings are ...`; the next ones may set the
-//! stage, `cluster: { masters: 3 }`, and name the server, `valkey: "9"`, as a lesson's front matter
-//! does; what follows is a transcript as in a lesson's `lab` block. So
-//! a script is played as what it is, a lesson of one block, and its findings are the lesson's with
-//! the lines counted from the script's own beginning.
+//! A script demonstrates one claim, stated in its first line: `# Pings are ...`. The next lines may
+//! set the stage, `cluster: { masters: 3 }`, and the server, `valkey: "9"`, as in a lesson's front
+//! matter. The rest is a transcript as in a `lab` block. A script is run as a lesson of one block,
+//! and line numbers in its findings are mapped back to the script.
 //!
-//! A run that was saved has a digest too, so that one with real clients in it is played everywhere.
+//! A saved session has a digest too, so runs with real clients can be replayed on every platform.
 //!
-//! This crate is built natively for the tests and as a wasm module that imports nothing: the digest
-//! of a script must not depend on where it is played.
+//! This crate is built natively for the tests and as a wasm module without imports: the digest of a
+//! script must not depend on the platform.
 
 mod module;
 
@@ -19,32 +18,33 @@ use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Diagnostic, ErrorCodes, Lesson, update};
 use hashslot_core::world::Session;
 
-/// The stage of a script that says nothing about it.
+/// The default stage of a script.
 const STAGE: &str = "cluster: { masters: 3, replicas: 1, node-timeout: 2s, seed: 7 }";
-/// The server of a script that names none.
+/// The default server of a script.
 const SERVER: &str = "redis: \"7.0\"";
-/// The lines of the lesson above the script's transcript: the front matter and the fence.
+/// The number of lines above the transcript in the generated lesson: the front matter and the
+/// fence.
 const LINES_ABOVE: usize = 10;
 
-/// A script, read.
+/// A parsed golden script.
 pub struct Script {
     file: String,
-    /// What it shows, without the `#`.
+    /// The claim in the first line, without the `#`.
     claim: String,
-    /// Its lines before the transcript, as written.
+    /// The lines before the transcript, verbatim.
     head: Vec<String>,
     lesson: Arc<Lesson>,
 }
 
-/// A script that was played to its end.
+/// The result of running a script to its end.
 pub struct Played {
     pub player: Player,
-    /// What differs from the script, with the script's own lines.
+    /// The differences from the expected output, with the script's line numbers.
     pub findings: Vec<Diagnostic>,
 }
 
 impl Script {
-    /// Reads a script; the error is every mistake in it.
+    /// Parses a script. The error lists all of its diagnostics.
     pub fn parse(file: &str, source: &str) -> Result<Script, Vec<Diagnostic>> {
         let lines: Vec<&str> = source.lines().collect();
         let claim = lines.first().and_then(|line| line.strip_prefix("# ")).unwrap_or("").trim();
@@ -68,7 +68,7 @@ impl Script {
         &self.claim
     }
 
-    /// Plays the script to its end.
+    /// Runs the script to its end.
     pub fn play(&self) -> Played {
         let player = Player::test(self.lesson.clone());
         let found = player.findings().iter().map(|finding| finding.diagnostic(&self.lesson));
@@ -76,7 +76,7 @@ impl Script {
         Played { player, findings }
     }
 
-    /// The script with its expected output as it was played.
+    /// Returns the script's source with the expected output replaced by the actual output.
     pub fn updated(&self, played: &Played) -> Result<String, Vec<Diagnostic>> {
         let text = update(&self.lesson, played.player.findings(), ErrorCodes::Accept)?;
         let all: Vec<&str> = text.lines().collect();
@@ -86,7 +86,7 @@ impl Script {
     }
 }
 
-/// The lines before the transcript: the claim, then the stage and the server if they are there.
+/// The lines before the transcript: the claim, then the optional stage and server lines.
 fn head_of<'a>(lines: &'a [&'a str]) -> &'a [&'a str] {
     let is_head =
         |line: &&&str| line_with(&STAGES, &[line]).or(line_with(&SERVERS, &[line])).is_some();
@@ -97,12 +97,12 @@ fn head_of<'a>(lines: &'a [&'a str]) -> &'a [&'a str] {
 const STAGES: [&str; 3] = ["cluster:", "servers:", "sentinel:"];
 const SERVERS: [&str; 2] = ["redis:", "valkey:"];
 
-/// The line that begins with one of these keys.
+/// The first line that starts with one of `keys`.
 fn line_with<'a>(keys: &[&str], lines: &[&'a str]) -> Option<&'a str> {
     lines.iter().copied().find(|line| keys.iter().any(|key| line.starts_with(key)))
 }
 
-/// A script as the lesson that it is.
+/// Converts a script to the source of an equivalent lesson.
 pub fn as_lesson(source: &str) -> String {
     let lines: Vec<&str> = source.lines().collect();
     let head = head_of(&lines);
@@ -115,12 +115,12 @@ pub fn as_lesson(source: &str) -> String {
     )
 }
 
-/// The digest of a run: that of a script, or one that was saved.
+/// Runs a script or a saved session and returns its digest.
 pub fn digest(source: &str) -> Result<u64, String> {
     session("script.txt", source).map(|session| session.digest())
 }
 
-/// A script, or a run that was saved, played to its end.
+/// Runs a script or a saved session to its end.
 pub fn session(file: &str, source: &str) -> Result<Session, String> {
     if source.starts_with("hashslot session") {
         return Session::load(source).map_err(|error| error.to_string());
@@ -131,11 +131,11 @@ pub fn session(file: &str, source: &str) -> Result<Session, String> {
     }
 }
 
-/// A diagnostic of the lesson, placed in the script.
+/// Maps a diagnostic's line number from the generated lesson to the script.
 fn moved(mut found: Diagnostic, head: usize) -> Diagnostic {
     found.line = match found.line.checked_sub(LINES_ABOVE) {
         Some(below @ 1..) => below + head,
-        // The front matter, of which only the stage is the script's.
+        // In the front matter, only the stage comes from the script.
         Some(0) | None => head,
     };
     found

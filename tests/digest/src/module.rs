@@ -1,16 +1,16 @@
-//! The exports of the wasm module: a script's text goes in, a digest comes out. Nothing is
-//! imported, so there is no clock, no randomness and nobody to ask.
+//! The exports of the wasm module, which takes a script's text and returns its digest. It imports
+//! nothing, so it has no clock, no entropy and no I/O.
 
 #![allow(unsafe_code)]
 
 use std::cell::RefCell;
 
 thread_local! {
-    /// Where the host writes the script, and reads what a panic said.
+    /// The buffer to which the host writes the script and from which it reads a panic message.
     static TEXT: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Room for a text of this many bytes, for the host to write to.
+/// Allocates `length` bytes for the host to write the script to.
 #[unsafe(no_mangle)]
 pub extern "C" fn alloc(length: usize) -> *mut u8 {
     TEXT.with_borrow_mut(|text| {
@@ -19,7 +19,8 @@ pub extern "C" fn alloc(length: usize) -> *mut u8 {
     })
 }
 
-/// The digest of the script that was written; it traps if there is none, and [`said`] is why.
+/// Runs the script in the buffer and returns its digest. Traps on error; [`said`] then points to
+/// the message.
 #[unsafe(no_mangle)]
 pub extern "C" fn run() -> u64 {
     std::panic::set_hook(Box::new(|panic| TEXT.set(panic.to_string().into_bytes())));
@@ -31,13 +32,13 @@ pub extern "C" fn run() -> u64 {
     }
 }
 
-/// How many bytes a panic said.
+/// The length of the panic message in bytes.
 #[unsafe(no_mangle)]
 pub extern "C" fn said_length() -> usize {
     TEXT.with_borrow(Vec::len)
 }
 
-/// What a panic said.
+/// A pointer to the panic message.
 #[unsafe(no_mangle)]
 pub extern "C" fn said() -> *const u8 {
     TEXT.with_borrow(|text| text.as_ptr())

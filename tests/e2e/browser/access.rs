@@ -1,4 +1,4 @@
-//! Everybody can use the page: what axe finds, and what the keyboard reaches and shows.
+//! Accessibility of the web app: axe audits, keyboard reachability and visible focus.
 
 use hashslot_tests::browser::{Browser, FileServer, SCENES, Screen, Theme};
 use hashslot_tests::seeds;
@@ -17,7 +17,8 @@ async fn axe_finds_nothing_serious_on_any_screen() {
         let page = scene.open(&browser, &server.url, screens[0], Theme::Light).await;
         let looks = screens.iter().flat_map(|&it| [(it, Theme::Light), (it, Theme::Dark)]);
         let mut looks: Vec<(Screen, Theme)> = looks.collect();
-        // `make test` audits each scene in one of its looks, in turns; `make conformance` in all.
+        // `make test` audits each scene in one screen and theme, in rotation; `make conformance`
+        // audits all.
         if !seeds::is_thorough() {
             looks = vec![looks[index % looks.len()]];
         }
@@ -32,8 +33,8 @@ async fn axe_finds_nothing_serious_on_any_screen() {
     assert!(found.is_empty(), "axe found\n{}", found.join("\n"));
 }
 
-/// What nobody should be given: text that is hardly there, a picture without a name, a button that
-/// shows no focus.
+/// JavaScript that adds accessibility violations: low-contrast text, an image without alt text, and
+/// a button without a focus indicator.
 const BARRIERS: &str = "
     const add = (name, style, text) => {
         const element = document.createElement(name);
@@ -64,7 +65,7 @@ async fn barriers_are_found() {
     }
 }
 
-/// What every screen must offer to the keyboard.
+/// The controls that must be reachable with Tab on every screen.
 const STOPS: [&str; 5] = ["#play", "#why", "#share", "#track", "#next-event"];
 
 #[tokio::test]

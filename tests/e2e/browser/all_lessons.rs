@@ -1,8 +1,9 @@
-//! Each lesson that comes with the program, in a real browser, from its first word to its last:
-//! all of them with the keyboard only, and some with the mouse and by touch on a phone. Those two
-//! play two lessons each in `make test`, a third in `make conformance`, and all in `make soak`.
+//! Plays each built-in lesson to its end in a real browser: all with the keyboard only, and some
+//! with the mouse and by touch on a phone. Mouse and touch each cover two lessons in `make test`, a
+//! third of them in `make conformance`, and all in `make soak`.
 //!
-//! The page comes from the program that `make run` starts, and the console must stay empty.
+//! The web app is served by the binary that `make run` starts, and the browser console must stay
+//! empty.
 
 use std::ops::RangeBounds;
 use std::time::Instant;
@@ -11,7 +12,7 @@ use hashslot_core::lab::SHELF;
 use hashslot_tests::browser::{Browser, CommandServer, Hand, Theme, play_lesson};
 use hashslot_tests::seeds;
 
-/// Whether a hand plays the lesson at this place of the shelf.
+/// Whether the built-in lesson at `index` is played with this input method.
 fn is_played(index: usize, hand: Hand) -> bool {
     let every = if seeds::is_thorough() { 3 } else { 15 };
     let is_turn = match hand {

@@ -1,5 +1,5 @@
-//! The page needs nobody: no third party, no script that is not its own, and after the first visit
-//! no network.
+//! The web app is self-contained: no third-party requests, no foreign scripts, and no network after
+//! the first visit.
 
 use hashslot_tests::browser::{Browser, CommandServer, FileServer, Screen, Theme};
 use serde_json::json;
@@ -20,12 +20,13 @@ async fn the_lab_works_offline_after_the_first_visit() {
     page.wait_for_text("#primary", "SET foo 1").await;
     page.click("#primary").await;
     page.wait_for_text(".transcript .output", "OK").await;
-    // A lesson that was not open before, too: all of it is at hand.
+    // A lesson that was not opened before is cached too.
     page.evaluate("location.hash = '#lesson=a-master-dies'; return true;").await;
     page.wait_for_text("#primary", "SET user:1 alice").await;
 }
 
-/// What a foreign text would do, if it could.
+/// JavaScript that attempts what injected content would: inline scripts, handlers, styles and
+/// cross-origin requests.
 const HARM: &str = "
     window.harmed = [];
     const script = document.createElement('script');

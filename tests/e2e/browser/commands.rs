@@ -1,4 +1,4 @@
-//! The terminal of the page has all commands: strings, other types and scripts.
+//! The web app's terminal supports all commands: strings, other types and scripts.
 
 use hashslot_tests::browser::{Browser, FileServer, Screen, Theme};
 

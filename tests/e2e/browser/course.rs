@@ -1,4 +1,4 @@
-//! The course page, and a course of somebody's own: as a web site, and while it is written.
+//! The course page, and custom courses: published as a site, and served while being edited.
 
 use std::fs;
 use std::io::{BufRead, BufReader};
@@ -11,8 +11,8 @@ use hashslot_tests::binary;
 use hashslot_tests::browser::{Browser, CommandServer, Page, Screen, Theme};
 use serde_json::json;
 
-/// The file server that `hashslot site` recommends, with the site under a sub-path. When this is
-/// dropped, it is gone with all its connections.
+/// Python's `http.server`, which `hashslot site` recommends, serving the site under a sub-path.
+/// Dropping it kills the server and closes its connections.
 pub struct Python {
     process: Child,
     pub url: String,
@@ -39,13 +39,13 @@ impl Python {
 
 impl Drop for Python {
     fn drop(&mut self) {
-        // It may be gone already.
+        // The process may have exited already.
         let _ = self.process.kill();
         let _ = self.process.wait();
     }
 }
 
-/// A picture of one point.
+/// A 1x1 PNG.
 const PICTURE: &[u8] =
     b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\0\x01\0\0\0\x01\x08\x06\0\0\0\x1f\x15\xc4\
     \x89\0\0\0\rIDATx\x9cc\xf8\xcf\xc0\xf0\x1f\0\x05\0\x01\xff\x89\x99=\x1d\0\0\0\0IEND\xaeB`\x82";
@@ -57,10 +57,10 @@ pub fn lesson(title: &str, needs: &str, text: &str) -> String {
     )
 }
 
-/// A folder with two lessons, a picture, and a text that is no lesson.
+/// Creates a course folder with two lessons, an image and a README.
 pub fn course(name: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
-    // There is none the first time.
+    // The folder does not exist on the first run.
     let _ = fs::remove_dir_all(&folder);
     fs::create_dir_all(&folder).expect("the folder for tests is there");
     let save = |name: &str, text: &[u8]| fs::write(folder.join(name), text).expect("it is there");
@@ -209,7 +209,7 @@ async fn a_course_of_ones_own_works_from_any_file_server_and_without_a_network()
     };
     let folder = course("a course");
     let out = folder.with_file_name("a site");
-    // There is none the first time.
+    // The folder does not exist on the first run.
     let _ = fs::remove_dir_all(&out);
     let wrote = |more: &[&Path]| {
         let mut command = Command::new(binary());

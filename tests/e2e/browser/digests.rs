@@ -1,4 +1,4 @@
-//! The page's wasm module plays every golden script and every lesson to the native digest.
+//! The web app's wasm module reproduces the native digest of every golden script and lesson.
 
 use hashslot_core::lab::{Player, SHELF};
 use hashslot_core::lesson::Lesson;

@@ -1,5 +1,5 @@
-//! A cluster of hundreds of nodes takes seconds to form in the page. Meanwhile the page says how
-//! far the nodes are, and can be told to stop.
+//! A cluster of hundreds of nodes takes seconds to form in the browser. Meanwhile the web app shows
+//! progress and allows cancelling.
 
 use hashslot_tests::browser::{
     Browser, FileServer, LARGE, LARGE_NODES, LARGE_TITLE, Screen, Theme,

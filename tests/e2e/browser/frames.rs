@@ -1,11 +1,12 @@
-//! The page where a browser allows less: in a frame with `sandbox`, and on http of another machine.
+//! The web app in restricted contexts: in a sandboxed iframe, and over plain HTTP from another
+//! host.
 
 use hashslot_tests::browser::{
     Browser, Build, BuildServer, CommandServer, FileServer, HOST, Screen, Theme,
 };
 use serde_json::json;
 
-/// A page of somebody else, which shows the lab in a frame.
+/// Serves a third-party page that embeds `url` in a sandboxed iframe.
 fn embedder(url: &str) -> BuildServer {
     let frame =
         format!("<iframe width=1400 height=800 sandbox=allow-scripts src='{url}'></iframe>");
@@ -26,7 +27,7 @@ async fn the_lab_runs_in_a_sandbox_or_says_what_it_needs() {
     page.click("#primary").await;
     page.wait_for_text(".transcript .output", "OK").await;
 
-    // Whoever serves only files says nothing of frames.
+    // A plain file server sends no headers that allow a sandboxed frame.
     let server = FileServer::start().await;
     let outer = embedder(&server.url);
     let page = browser.open(&outer.url, Screen::DESKTOP, Theme::Light).await;
@@ -56,7 +57,7 @@ async fn a_link_can_be_copied_on_a_page_of_another_machine() {
         json!(null)
     );
 
-    // What was copied can be pasted.
+    // The copied link can be pasted.
     page.press("\u{e00c}").await;
     page.press("`").await;
     page.find("#terminal-line").await;
@@ -66,7 +67,7 @@ async fn a_link_can_be_copied_on_a_page_of_another_machine() {
         format!("return document.querySelector('#terminal-line').value.startsWith('{url}#lab=');");
     page.wait_for_value(&pasted).await;
 
-    // On this machine's own address, the sheet says for whom the link is.
+    // On a loopback address, the share dialog warns that the link is local.
     let page =
         browser.open(&server.lesson("first-five-minutes"), Screen::DESKTOP, Theme::Light).await;
     page.find("#engine[data-ready=true]").await;

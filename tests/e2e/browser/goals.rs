@@ -1,10 +1,10 @@
-//! A goal in a real browser, reached with the keyboard, and its solution.
+//! Reaches a goal with the keyboard in a real browser, and watches its solution.
 
 use hashslot_core::lesson::RunnerAsk;
 use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme, Twin};
 
 const ENTER: &str = "\u{e007}";
-/// Control and L, which empties the terminal.
+/// Ctrl-L, which clears the terminal.
 const CLEAR: &str = "\u{e009}l\u{e000}";
 
 async fn does(page: &Page, line: &str) {
@@ -31,7 +31,7 @@ async fn a_goal_is_reached_in_the_terminal_and_its_solution_can_be_watched() {
 
     page.use_manual_clock().await;
 
-    // The way to the terminal has the focus.
+    // The button that opens the terminal has the focus.
     page.wait_for_text(".goal .spent", "0 of 2 faults used").await;
     page.find(".goal #primary:focus").await;
     page.press(ENTER).await;
@@ -47,7 +47,7 @@ async fn a_goal_is_reached_in_the_terminal_and_its_solution_can_be_watched() {
     let (goal, terminal) = (page.box_of(".goal").await, page.box_of("#terminal").await);
     assert!(goal[0] + goal[2] <= terminal[0], "the terminal leaves the goal in view");
 
-    // This cut does not stop the election.
+    // This partition does not prevent the election.
     does(&page, "$ run 5s").await;
     page.wait_for_text(".goal .setback", "did not last").await;
 

@@ -1,5 +1,5 @@
-//! The program as people install it: `.ci/package` starts each package and names its address in
-//! `HASHSLOT_URL`. Without that, the program that was just built is tried.
+//! Smoke test of the installed packages: `.ci/package` starts each one and passes its URL in
+//! `HASHSLOT_URL`. Without it, the freshly built binary is tested.
 
 use hashslot_tests::browser::{Browser, CommandServer, Hand, Theme, play_lesson};
 

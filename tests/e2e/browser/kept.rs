@@ -1,22 +1,22 @@
-//! What the browser keeps for when there is no network: the newest page that can be had is shown,
-//! and an old one never without a word.
+//! The service worker's offline cache: the newest available build is shown, and a stale one only
+//! with a notice.
 
 use hashslot_tests::browser::{Browser, Build, BuildServer, Page, Screen, Storage, Theme};
 use serde_json::json;
 
-/// The first version of the helper for offline, with a short list of files. Browsers still have it.
+/// The first released service worker, with a short file list. Browsers may still have it installed.
 const FIRST_HELPER: &[u8] = include_bytes!("first_sw.js");
 
 const HAS_HELPER: &str = "return navigator.serviceWorker.controller !== null;";
-/// The addresses of all that is kept, without their builds.
+/// JavaScript that returns the sorted paths of all cached files, without query strings.
 const KEPT: &str = "return caches.keys()
     .then((names) => Promise.all(names.map((name) =>
         caches.open(name).then((cache) => cache.keys()))))
     .then((found) => found.flat().map((it) => new URL(it.url).pathname).sort());";
-/// What the site has for others than the page: the helper itself, and where other labs are.
+/// Site files that are not cached, such as the service worker itself and the list of other labs.
 const NOT_KEPT: [&str; 3] = [".nojekyll", "sw.js", "worlds.json"];
 
-/// The addresses at which a build keeps its files, the texts of lessons among them.
+/// The sorted paths under which a build's files are cached, including the lesson texts.
 fn kept(build: &Build) -> Vec<String> {
     let address = |name: &str| if name == "index.html" { "/".into() } else { format!("/{name}") };
     let mut kept: Vec<String> =
@@ -29,7 +29,7 @@ async fn opened(browser: &Browser, url: &str) -> Page {
     browser.open(&format!("{url}#lesson=redirects"), Screen::DESKTOP, Theme::Light).await
 }
 
-/// Waits until the page is of a build, and works.
+/// Waits until the page runs `build` and is interactive.
 async fn assert_shows(page: &Page, build: &Build) {
     let is_shown = format!("return document.documentElement.dataset.build === '{}';", build.name());
     page.wait_for_value(&is_shown).await;
@@ -59,14 +59,14 @@ async fn a_dead_server_is_said_and_a_newer_one_is_seen() {
     assert_shows(&page, &new).await;
     assert_eq!(page.evaluate("return document.querySelector('.notice');").await, json!(null));
 
-    // A server that takes connections and does not answer is as good as none.
+    // A server that accepts connections but never responds counts as offline.
     let kept = format!(
         "return caches.has('/ hashslot {}').then((has) => caches.keys()
             .then((names) => has && names.length === 1));",
         new.name()
     );
     page.wait_for_value(&kept).await;
-    // The new helper keeps its files before it has taken over from the old one.
+    // The new service worker fills its cache before it has taken over from the old one.
     let has_taken_over = "return navigator.serviceWorker.getRegistration().then((it) =>
         !it.installing && !it.waiting && it.active.state === 'activated');";
     page.wait_for_value(has_taken_over).await;
@@ -111,7 +111,8 @@ async fn the_first_helper_goes_with_all_that_it_kept() {
     let kept = page.evaluate(KEPT).await;
     assert!(kept.to_string().contains("/status"), "the first helper kept all: {kept}");
 
-    // With a full storage it shows the old page for ever; the new one takes its place.
+    // With full storage the old worker would serve the old page forever; the new worker replaces
+    // it.
     page.limit_storage(1).await;
     server.serve(&new.clone().with("status", secret));
     page.reload().await;

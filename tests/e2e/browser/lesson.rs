@@ -1,17 +1,18 @@
-//! The lesson "A master dies", played in a real browser from its first word to its last.
+//! Plays the lesson "A master dies" from start to end in a real browser.
 
 use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme};
 use serde_json::{Value, json};
 
-/// What each node on the stage is: its port, what became of it, its role, and the opinions of it.
+/// JavaScript that returns each node on the stage: its port, process state, role, and PFAIL and
+/// FAIL flags.
 const STAGE: &str = "
     return [...document.querySelectorAll('#stage .node')].map((node) => ({
         port: node.dataset.port, truth: node.dataset.truth, role: node.dataset.role,
         pfail: node.dataset.pfail, fail: node.dataset.fail,
     }));";
 
-/// What is to be done next, once the last answer has come: the end, a question, or the text of
-/// the primary control.
+/// JavaScript that returns the next action once the last response has arrived: `end`, a question's
+/// kind, or the primary button's text.
 const NEXT: &str = "
     if (document.querySelector('#the-end')) return 'end';
     const primary = document.querySelector('#primary');
@@ -24,21 +25,21 @@ const NEXT: &str = "
     window.next = block + text;
     return window.next === window.done ? null : text;";
 
-/// Remembers that this was done, so that it is not taken for the next.
+/// JavaScript that marks the current action as done, so that `NEXT` does not return it again.
 const DONE: &str = "window.done = window.next; return true;";
 
 async fn next(page: &Page) -> String {
     page.wait_for_value(NEXT).await.as_str().unwrap_or_default().to_owned()
 }
 
-/// Presses the primary control.
+/// Clicks the primary button.
 async fn press_primary(page: &Page) {
     next(page).await;
     page.evaluate(DONE).await;
     page.click("#primary").await;
 }
 
-/// Commits to an option of the last question, counted from 1.
+/// Selects and submits an option (1-based) of the last question.
 async fn choose(page: &Page, option: u32) {
     let input = format!(".lesson-block:last-of-type .option:nth-of-type({option}) input");
     page.click(&input).await;
@@ -54,14 +55,15 @@ async fn node(page: &Page, port: &str) -> Value {
     found.unwrap_or_else(|| panic!("{port} is on the stage")).clone()
 }
 
-/// Shows all that there is to be shown.
+/// Skips playback to the present.
 async fn to_present(page: &Page) {
     let skip = "document.querySelector('#to-present')?.click();
         return !document.querySelector('#to-present');";
     page.wait_for_value(skip).await;
 }
 
-/// Does what the lesson asks for, until it asks for this; what it asked for on the way.
+/// Performs the lesson's actions until the next one contains `wanted`. Returns the actions seen on
+/// the way.
 pub async fn play_until(page: &Page, wanted: &str) -> Vec<String> {
     let mut asked = Vec::new();
     for _ in 0..120 {
@@ -73,7 +75,7 @@ pub async fn play_until(page: &Page, wanted: &str) -> Vec<String> {
         }
         match next.as_str() {
             "predict" | "quiz" => choose(page, 2).await,
-            // Another test reaches goals.
+            // Goals are covered by another test.
             "Type a step" => {
                 page.evaluate(DONE).await;
                 page.click(".give-up").await;
@@ -132,7 +134,7 @@ async fn a_lesson_is_played_from_its_first_word_to_its_last() {
     page.assert_clean().await;
 }
 
-/// From the promotion back to the silence and forth again: the stage follows.
+/// Seeks from the promotion back to the start and forward again, checking that the stage follows.
 async fn back_and_forth(page: &Page) {
     page.click("#previous-event").await;
     page.find("#play[aria-label^=Play][aria-disabled=false]").await;
@@ -156,7 +158,7 @@ async fn back_and_forth(page: &Page) {
     assert_eq!(node(page, "7004").await["role"], "master");
 }
 
-/// From the promotion to its cause.
+/// Follows "Why?" from the promotion to its cause.
 async fn ask_why(page: &Page) {
     page.click("[data-label='new master'] .reach").await;
     page.wait_for_text("#says", "7004 is now master").await;

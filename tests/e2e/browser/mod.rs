@@ -1,4 +1,4 @@
-//! The lab in a real browser, as its users meet it.
+//! End-to-end tests of the web app in a real browser.
 
 mod access;
 mod all_lessons;

@@ -1,4 +1,4 @@
-//! A newcomer's first minutes: a lesson event by event, and a step of their own.
+//! A new user's first minutes: a lesson event by event, and a step of their own.
 
 use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme};
 use serde_json::Value;
@@ -54,7 +54,7 @@ async fn a_kill_in_the_middle_of_a_lesson_forks_and_the_way_back_restores() {
         page.evaluate("return !document.querySelector('#primary');").await == Value::Bool(true)
     );
 
-    // On one's own run, time brings what it brings; and no control waits for an animation.
+    // On a forked run time advances freely, and no control waits for an animation.
     page.click("#to-present, #play").await;
     page.wait_for_text("#clock", "since kill 7002").await;
     for key in [",", ",", ".", "<", ">", ","] {

@@ -12,7 +12,7 @@ use serde_json::json;
 const SCREENS: [Screen; 3] = [Screen::DESKTOP, Screen::LAPTOP, Screen::PHONE];
 const AT_ALL_SIZES: [&str; 3] = ["why-a-cluster", "a-master-dies", "moving-slots"];
 
-/// The lessons take the screens in turns.
+/// Inspects the lessons assigned to `SCREENS[screen]`; lessons rotate over the screens.
 async fn inspect(screen: usize) {
     let Some(browser) = Browser::start().await else { return };
     let server = FileServer::start().await;
@@ -55,7 +55,7 @@ fn slow_pictures_are_readable_in_firefox() {
     let Some(mut firefox) = Firefox::start() else { return };
     let server = CommandServer::start();
     let mut faults = Vec::new();
-    // A window of Firefox is at least 500 px wide.
+    // A Firefox window is at least 500 px wide.
     for screen in [Screen::DESKTOP, Screen::LAPTOP, Screen { width: 500, ..Screen::PHONE }] {
         for lesson in SHELF {
             let found = firefox.inspect_lesson(&server.url, lesson.id, screen);

@@ -1,4 +1,5 @@
-//! Where a person is: in which lesson, at which moment of its run, and whose place in it that is.
+//! Navigation state: the current lesson, the position in its run, and whether that position is the
+//! user's own or a shared one.
 
 use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme};
 use serde_json::json;
@@ -7,7 +8,7 @@ use super::lesson::play_until;
 
 const PFAIL: &str = "$ run until 7000 sees 7001 pfail";
 
-/// The lesson "A master dies", just opened.
+/// Opens the lesson "A master dies".
 async fn opened(screen: Screen) -> Option<(Browser, FileServer, Page)> {
     let browser = Browser::start().await?;
     let server = FileServer::start().await;
@@ -16,7 +17,7 @@ async fn opened(screen: Screen) -> Option<(Browser, FileServer, Page)> {
     Some((browser, server, page))
 }
 
-/// Goes to what the address asks for; what was done before counts no more.
+/// Navigates to a URL fragment and resets the last action recorded by `play_until`.
 async fn go_to(page: &Page, hash: &str) {
     let script = format!("window.done = null; location.hash = {}; return true;", json!(hash));
     page.evaluate(&script).await;
@@ -31,7 +32,7 @@ async fn who_looks_at_a_shared_lab_keeps_the_own_place() {
     play_until(&page, PFAIL).await;
     let own = page.progress_at("a-master-dies", PFAIL).await;
 
-    // As if somebody had sent the link.
+    // Open the link as if it had been shared.
     go_to(&page, link).await;
     page.wait_for_text(".visit", "Your own place in this lesson is kept").await;
     play_until(&page, "$ run until 7004 is master").await;

@@ -1,6 +1,6 @@
-//! A SCORM package on a mock learning platform: no score falls, or moves to another student.
+//! A SCORM package on a mock learning platform: no score decreases or moves to another student.
 //!
-//! Each server is another origin with a storage of its own, and so stands for another computer.
+//! Each server is a separate origin with its own storage, and so represents another computer.
 
 use std::fs;
 use std::io::Read;
@@ -15,7 +15,7 @@ use super::course::{course, lesson, publish};
 const SCORE: &str = "cmi.core.score.raw";
 const STATUS: &str = "cmi.core.lesson_status";
 
-/// The files of a folder's package, and the platform's page.
+/// Builds a course's SCORM package and returns its files together with the mock platform's page.
 fn package(folder: &Path) -> Build {
     let path = folder.with_extension("zip");
     assert!(publish(folder, "--scorm", &path).status.success());

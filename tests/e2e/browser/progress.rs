@@ -1,16 +1,15 @@
-//! How far a person is in each lesson, also in those of their own: nothing of it is lost unless
-//! they ask for it.
+//! Lesson progress, including that of custom lessons: none is lost unless the user resets it.
 
 use hashslot_tests::browser::{Browser, CommandServer, FileServer, Page, Screen, Theme, Twin};
 use serde_json::json;
 
-/// A lesson that does not come with the program.
+/// A custom lesson that is not built in.
 const OWN: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: Own & <b>mine</b>\nabout: Mine.\n\
     minutes: 1\nmisconception: \"None.\"\ncluster: { masters: 3, replicas: 0 }\n---\n\n\
     # Mine\n\n```lab\n> SET foo 1\nOK\n```\n\n```lab\n> SET bar 2\nOK\n```\n\n\
     ```lab\n> GET foo\n\"1\"\n```\n";
 
-/// Fills `localStorage` to its last character.
+/// JavaScript that fills `localStorage` completely.
 const FILL: &str = "for (let size = 1 << 23; size; size >>= 1) {
         try { for (let i = 0; ; i++) localStorage.setItem(`${size} ${i}`, 'x'.repeat(size)); }
         catch { /* It is full for this size. */ }
@@ -21,14 +20,14 @@ async fn opened(browser: &Browser, address: &str) -> Page {
     browser.open(address, Screen::DESKTOP, Theme::Light).await
 }
 
-/// Does a step of the lesson, and waits for the next.
+/// Runs the lesson's `step` and waits until `next` is offered.
 async fn do_step(page: &Page, step: &str, next: &str) {
     page.wait_for_text("#primary", step).await;
     page.click("#primary").await;
     page.wait_for_text("#primary", next).await;
 }
 
-/// Waits until the browser has kept something that begins with this.
+/// Waits until `localStorage` has progress for a lesson key that starts with `key`.
 async fn wait_until_kept(page: &Page, key: &str) {
     let script =
         format!("return Object.keys(localStorage).some((key) => key.includes('/ lesson {key}'));");
@@ -51,7 +50,7 @@ async fn a_lesson_of_ones_own_goes_on_where_it_was_left() {
     page.wait_for_text("#primary", "SET bar 2").await;
     page.wait_for_text(".top .lesson-title", "Own & <b>mine</b>").await;
 
-    // Another day, by "Continue"; from the menu; and by its file.
+    // Resume in a later visit: through "Continue", from the menu, and by dropping the file.
     page.go("about:blank").await;
     page.go(&format!("{}#page", server.url)).await;
     page.wait_for_text("#primary", "SET bar 2").await;
@@ -84,14 +83,14 @@ async fn a_lesson_that_came_by_a_link_goes_on_where_it_was_left() {
     page.reload().await;
     do_step(&page, "SET bar 2", "GET foo").await;
     page.progress_at("own-", "GET foo").await;
-    // The link of the invitation once more, another day.
+    // Open the same link in a later visit.
     page.go("about:blank").await;
     page.go(&address).await;
     page.wait_for_text("#primary", "GET foo").await;
     page.assert_clean().await;
 }
 
-/// What mail and chat programs make of a link.
+/// Covers the ways in which mail and chat programs mangle a link.
 #[tokio::test]
 async fn a_link_that_was_changed_on_its_way_opens_or_says_what_is_wrong() {
     let Some(browser) = Browser::start().await else {
@@ -108,7 +107,7 @@ async fn a_link_that_was_changed_on_its_way_opens_or_says_what_is_wrong() {
         let page = opened(&browser, &format!("{}#{hash}", server.url)).await;
         page.wait_for_text(".lesson h2", shown).await;
     }
-    // Some programs write the # as %23: then the server is asked for it.
+    // Some programs encode the # as %23, so the fragment reaches the server.
     let command = CommandServer::start();
     let page = opened(&browser, &format!("{}%23lesson%3Dredirects", command.url)).await;
     page.wait_for_text(".lesson h2", "Redirects").await;
@@ -169,7 +168,7 @@ async fn a_full_storage_is_said_once_and_a_reload_loses_nothing() {
     page.wait_for_text(".transcript .output", "OK").await;
 }
 
-/// What the first released page had kept of two lessons, in its own words.
+/// The `localStorage` entries that the first release wrote for two lessons.
 const RELEASED: [(&str, &str); 3] = [
     ("hashslot last", "a-master-dies"),
     (

@@ -1,4 +1,5 @@
-//! `hashslot site --out`: what it refuses, what it leaves alone, and two sites on one origin.
+//! `hashslot site --out`: which lessons it rejects, which files it preserves, and two sites on one
+//! origin.
 
 use std::collections::BTreeMap;
 use std::fs;

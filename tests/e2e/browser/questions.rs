@@ -3,20 +3,21 @@
 
 use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme};
 
-/// One thing that a person does.
+/// A user action.
 enum Action {
     Click(&'static str),
-    /// Clicks what has this text in it, among these.
+    /// Clicks the first element that matches the selector and contains the text.
     ClickText(&'static str, &'static str),
     Press(&'static str),
-    /// Chooses from a list.
+    /// Selects a value in a `<select>`.
     Choose(&'static str, &'static str),
     Type(&'static str, &'static str),
 }
 
 use Action::{Choose, Click, ClickText, Press, Type};
 
-/// A question as the document has it, the actions, and where which answer then stands.
+/// A question as worded in the document, the actions that answer it, and the selector and text of
+/// the answer.
 struct Question {
     asked: &'static str,
     actions: &'static [Action],
@@ -171,7 +172,8 @@ async fn act(page: &Page, action: &Action) {
     }
 }
 
-/// Plays the first lesson to its end, always with the first option.
+/// JavaScript that advances the lesson by one action, always choosing the first option. Returns
+/// true at the end.
 const PLAY: &str = "
     if (document.querySelector('#the-end')) return true;
     document.querySelector('#to-present')?.click();
@@ -182,7 +184,7 @@ const PLAY: &str = "
     (commit ?? cont ?? (primary?.matches('input') ? null : primary))?.click();
     return null;";
 
-/// Ends the filters of the list of events.
+/// JavaScript that clears the filters of the event list.
 const SHOW_ALL: &str = "
     document.querySelector('.chip')?.click();
     const who = document.querySelector('.events select');
@@ -212,7 +214,7 @@ async fn twenty_questions_are_answered_in_three_actions_at_most() {
             act(&page, action).await;
         }
         page.wait_for_text(answer.0, answer.1).await;
-        // As before: the lesson's run, the world's eyes, nothing open, all events.
+        // Reset the UI: the lesson's run, the global view, no open panel, all events.
         act(&page, &Press("\u{e00c}")).await;
         page.evaluate(SHOW_ALL).await;
         act(&page, &Choose("#seen-by", "")).await;

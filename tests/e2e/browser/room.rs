@@ -1,4 +1,4 @@
-//! In class: a clicker goes through a whole lesson, and a lesson can be printed.
+//! Classroom use: a presentation clicker steps through a whole lesson, and a lesson can be printed.
 
 use hashslot_tests::browser::{Browser, FileServer, Screen, Theme};
 use serde_json::json;
@@ -27,7 +27,7 @@ async fn a_clicker_goes_through_the_whole_lesson() {
         let now = seen[1].as_u64().unwrap_or_default();
         if now > answers {
             answers = now;
-            // Who goes back sees again what was seen.
+            // Going back keeps the revealed answers.
             page.press(PAGE_UP).await;
             page.still().await;
             let again = page.evaluate(look).await;

@@ -1,11 +1,11 @@
-//! The page watches a served cluster on a manual clock. `conformance/serve/page.rs` has the tests
-//! in which the clock runs.
+//! The web app attached to a served cluster on a manual clock. Tests with a running clock are in
+//! the conformance suite.
 
 use hashslot_tests::browser::{Browser, FileServer, Screen, Theme};
 use hashslot_tests::served::Served;
 use serde_json::json;
 
-/// A cluster with a past: it has redirected a client.
+/// Starts a served cluster with some history: it has redirected a client.
 fn stepped() -> Served {
     let served = Served::start(&["--node-timeout", "2s"]);
     served.perform("$ run 1s");
@@ -51,7 +51,7 @@ async fn each_world_keeps_its_state_and_the_address_remembers_which_is_shown() {
     page.wait_for_text(".lesson", "You are back where you stopped").await;
     page.click(".worlds button:last-child").await;
     page.wait_for_text("#far-end", "connected").await;
-    // Whoever comes back without a reload finds all as it was.
+    // Switching back without a reload restores the state.
     page.press(",").await;
     page.find("#past").await;
     page.click(".worlds button:first-child").await;

@@ -1,4 +1,4 @@
-//! What a learner does with the stage and the terminal.
+//! A learner's interactions with the stage and the terminal.
 
 use hashslot_core::lab::FIRST_LESSON;
 use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme, key, lesson_of};
@@ -22,8 +22,8 @@ async fn types(page: &Page, line: &str) {
 
 #[tokio::test]
 async fn the_first_screen_has_one_action_and_no_more_controls_than_the_design() {
-    // Four in the header, three layers, Why and Terminal, three of time, the timeline, the way to
-    // the course, the next action, and three options.
+    // Four in the header, three layers, Why and Terminal, three playback buttons, the timeline, the
+    // course link, the next action, and three options.
     const IN_THE_DESIGN: u64 = 18;
     let Some((_browser, _server, page)) = opened(FIRST_LESSON).await else { return };
     let count = |selector: &str| {

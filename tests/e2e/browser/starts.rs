@@ -1,17 +1,16 @@
-//! The lab in a real browser: it starts wherever it is served from, its worker answers, it asks
-//! nobody else for anything, and it fits the screens that people have. The lesson itself is played
-//! in `lesson.rs`.
+//! Startup of the web app: it starts from any server, its worker responds, it makes no third-party
+//! requests, and it fits common screens.
 
 use hashslot_tests::browser::{Browser, CommandServer, FileServer, Page, Screen, Theme};
 use serde_json::json;
 
-/// What the worker says when asked which version it is.
+/// The version string that the worker reports.
 const ENGINE: &str = concat!("engine ", env!("CARGO_PKG_VERSION"));
 
-/// A lesson whose first steps are known here.
+/// The URL fragment of the lesson that these tests open.
 const LESSON: &str = "#lesson=a-master-dies";
 
-/// Its first steps.
+/// Asserts that the worker has started and that the lesson's first step runs.
 async fn assert_lab_works(page: &Page) {
     let engine = "document.querySelector('#engine')?.textContent";
     page.wait_for_value(&format!("return {engine} === '{ENGINE}';")).await;

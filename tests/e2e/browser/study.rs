@@ -1,4 +1,4 @@
-//! The sheet Study, tab by tab. Pictures of each are left in `target/screenshots`.
+//! The Study dialog, tab by tab. Screenshots are saved in `target/screenshots`.
 
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::Lesson;
@@ -16,11 +16,12 @@ async fn opened(steps: &str, tab: &str) -> Option<(Browser, FileServer, Page)> {
     Some((browser, server, page))
 }
 
-/// On three screens, in light and dark: it fits, and the audit finds nothing.
+/// Asserts that the dialog fits and passes the accessibility audit, on three screens in both
+/// themes.
 async fn inspect(page: &Page, name: &str) {
     for theme in [Theme::Dark, Theme::Light] {
         page.prefer(theme).await;
-        // `make test` takes two of the six looks.
+        // `make test` covers two of the six combinations.
         let screens: &[Screen] = match theme {
             _ if is_thorough() => &[Screen::PHONE, Screen::TABLET, Screen::DESKTOP],
             Theme::Dark => &[Screen::PHONE],
@@ -169,7 +170,7 @@ async fn the_harm_of_a_broken_rule_opens_from_its_link() {
     page.assert_clean().await;
 }
 
-/// Runs all steps of the lesson with this title, once it is there.
+/// Waits for the lesson with this title and plays it to its end.
 async fn play_to_end(page: &Page, title: &str) {
     page.wait_for_text(".lesson-title", title).await;
     super::lesson::play_until(page, "end").await;

@@ -1,10 +1,10 @@
-//! What comes from outside, on the real page: links and dropped files, whole, damaged and hostile;
-//! and the gestures that the other tests do not use.
+//! External input in the real web app: links and dropped files that are valid, damaged or hostile.
+//! Also covers the gestures that other tests do not use.
 
 use hashslot_tests::browser::{Browser, FileServer, Hand, SCENES, Screen, Theme, Twin};
 use serde_json::json;
 
-/// A lesson in which a stranger tries what a page might let them.
+/// A lesson that attempts HTML and script injection.
 const HARMFUL: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: Harm\nabout: Harm.\nminutes: 1\n\
     misconception: \"<img src=x onerror=harm()>\"\ncluster: { masters: 3, replicas: 1 }\n---\n\n\
     # Harm <script>window.harm = 1</script>\n\n<script>window.harm = 1</script>\n\n\
@@ -101,7 +101,7 @@ async fn a_finger_scrolls_the_lesson_and_a_mouse_drags_time() {
         .await;
 }
 
-/// A lesson with a picture in its text, and a link to a lesson that comes with the program.
+/// A lesson with an inline image and a link to a built-in lesson.
 const PICTURE: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\u{e9}moin\nabout: A picture.\n\
     minutes: 1\nmisconception: M\ncluster: { masters: 3, replicas: 0 }\n---\n\n\
     ![one dot](data:image/gif;base64,R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7)\n\n\
@@ -139,7 +139,7 @@ async fn a_lesson_with_a_picture_and_a_link_opens_however_it_comes() {
     shared.click("main.lesson a[href='#lesson=redirects']").await;
     shared.wait_for_text("#primary", "SET foo 1").await;
 
-    // Letters without order cannot be made much smaller.
+    // Random letters compress poorly.
     let mut state = 7_u32;
     let letters = (0..20_000).map(|_| {
         state ^= state << 13;

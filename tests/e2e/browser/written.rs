@@ -1,4 +1,4 @@
-//! `hashslot serve LESSON.md`: an author sees a lesson in the page as it is written.
+//! `hashslot serve LESSON.md`: the web app reloads a lesson as its author edits it.
 
 use std::fs;
 use std::path::Path;

@@ -1,5 +1,5 @@
-//! What clients and tools ask of a node beside its keys: the same calls to a simulated node on a
-//! real port and to a real one, and every byte of the replies compared.
+//! Introspection and admin commands: the same commands go to a simulated node on a TCP port and to
+//! a real one, and the replies are compared byte for byte.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -15,7 +15,7 @@ use hashslot_tests::wait::eventually;
 
 use super::{call, wait_until_up};
 
-/// A description of a command whose sets are in order, without its subcommands.
+/// Normalizes a COMMAND INFO entry: sorts its sets and drops its subcommands.
 fn in_order(entry: Reply) -> Reply {
     let Reply::Array(mut parts) = entry else { return entry };
     for part in &mut parts {
@@ -43,7 +43,7 @@ fn only_item(reply: Reply) -> Reply {
     }
 }
 
-/// What DOCS says of the version and of the chapter.
+/// The `since` and `group` values of a COMMAND DOCS reply.
 fn since_and_group(reply: &Reply) -> Vec<Reply> {
     let Reply::Map(pairs) = reply else { panic!("{reply:?} is no map") };
     let [(_, Reply::Map(pairs))] = &pairs[..] else { panic!("{pairs:?} is not one command") };
@@ -79,7 +79,7 @@ fn each_command_is_described_as_by_the_real_server() {
     assert!(differences.is_empty(), "{differences}");
 }
 
-/// The names of a command's subcommands, or its own.
+/// The names of a command's subcommands, or its own name if it has none.
 fn names_in(entry: &Reply) -> Vec<String> {
     let Reply::Array(parts) = entry else { panic!("{entry:?} describes no command") };
     match (&parts[0], &parts[9]) {
@@ -105,7 +105,7 @@ fn every_command_of_the_real_server_is_here_or_is_said_to_be_missing() {
     assert!(unlike.is_empty(), "{unlike:?}");
 }
 
-/// Calls whose replies do not depend on which commands there are.
+/// Commands whose replies do not depend on the set of implemented commands.
 #[rustfmt::skip]
 const CALLS: &[&str] = &[
     "COMMAND INFO foo", "COMMAND INFO get foo GETEX", "COMMAND INFO config|get", "COMMAND COUNT x",
@@ -183,7 +183,7 @@ fn clients_and_tools_are_answered_as_by_the_real_server() {
             let usual = "CONFIG SET client-output-buffer-limit \
                          \"slave 268435456 67108864 60 pubsub 33554432 8388608 60\"";
             assert_eq!(one.call(&call(usual)).reply, Reply::ok());
-            // On a busy machine anything may be slow.
+            // Disable the slow log: on a busy machine any command may be slow.
             let never = "CONFIG SET slowlog-log-slower-than -1";
             assert_eq!(one.call(&call(never)).reply, Reply::ok());
             assert_eq!(one.call(&call("SLOWLOG RESET")).reply, Reply::ok());
@@ -192,8 +192,7 @@ fn clients_and_tools_are_answered_as_by_the_real_server() {
     }
 }
 
-/// The calls that SLOWLOG kept, newest first, each with its client's name: without numbers, times
-/// and addresses.
+/// The SLOWLOG entries, newest first, as (arguments, client name).
 fn slow_calls(one: &mut Connection) -> Vec<(Reply, Reply)> {
     let Reply::Array(entries) = one.call(&call("SLOWLOG GET -1")).reply else {
         panic!("SLOWLOG GET answers with a list");
@@ -237,7 +236,7 @@ fn the_slowlog_is_kept_as_by_the_real_server() {
     assert_eq!(slow_calls(&mut ours), slow_calls(&mut real));
 }
 
-/// Calls of a client that is not let in, and how it gets in.
+/// Commands of a client before and after it authenticates.
 #[rustfmt::skip]
 const WITHOUT_PASSWORD: &[&str] = &[
     "PING", "GET a", "NOPE", "GET", "AUTH", "AUTH x", "AUTH default x", "AUTH nobody x",
@@ -257,9 +256,9 @@ fn a_password_is_asked_for_as_by_the_real_server() {
     assert_same_replies(&mut server.connect(), &mut host.connect(), WITHOUT_PASSWORD);
 }
 
-// Snapshots and streams in bytes.
+// RDB snapshots and replication streams.
 
-/// A node with keys of all kinds, and what they are.
+/// Sets string keys of various encodings and returns their names, plus one missing key.
 fn filled(host: &Host) -> Vec<&'static str> {
     let mut ours = host.connect();
     let lines = [
@@ -276,7 +275,7 @@ fn filled(host: &Host) -> Vec<&'static str> {
     vec!["a", "7", "long", "again", "later", "\"a b\\x00\"", "nope"]
 }
 
-/// Compares the keys of both.
+/// Asserts that the keys have the same values and expiry times on both servers.
 fn assert_same_keys(ours: &mut Connection, real: &mut Connection, keys: &[&str]) {
     for key in keys {
         for verb in ["GET", "PEXPIRETIME"] {

@@ -1,4 +1,4 @@
-//! Random data commands beside Redis 7.0.
+//! Compares random data commands with Redis 7.0.
 
 use hashslot_core::node::Version;
 use hashslot_tests::real::random_calls;

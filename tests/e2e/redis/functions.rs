@@ -1,9 +1,9 @@
-//! The commands for scripts and functions, and the libraries that both may use, compared as in
+//! Compares the scripting and function commands, and the Lua libraries available to both, as in
 //! [`super::scripts`].
 
 use super::scripts::compare;
 
-/// Calls about scripts and functions, one after the other.
+/// Scripting and function commands, run in order.
 #[rustfmt::skip]
 const CALLS: &[&[&str]] = &[
     &[

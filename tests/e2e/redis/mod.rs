@@ -1,4 +1,5 @@
-//! A simulated server beside the real one: the same is asked of both, and the answers are compared.
+//! Differential tests: the same commands go to a simulated server and a real one, and the replies
+//! are compared.
 
 mod commands;
 mod data;

@@ -1,4 +1,4 @@
-//! The printer of replies, compared with the real redis-cli.
+//! Compares reply formatting with the real redis-cli.
 
 use std::io::Write;
 use std::process::{Command, Stdio};
@@ -9,7 +9,7 @@ use hashslot_tests::report::skip;
 
 use super::call;
 
-/// Lines of RESP2 for which every kind of reply comes.
+/// Commands that together produce every kind of RESP2 reply.
 const PRINTED_RESP2: [&str; 24] = [
     "PING",
     "ECHO \"a'b~\\x7f\\\"\\\\\\n\\x00\\xff\"",
@@ -71,7 +71,7 @@ fn assert_prints(server: &RealServer, lines: &[&str], protocol: Protocol) {
         client.call(&call("HELLO 3"));
     }
     for text in lines {
-        // From its input, redis-cli takes arguments with any bytes.
+        // On stdin, redis-cli accepts arguments with arbitrary bytes.
         let mut cli = Command::new("redis-cli")
             .args(&options)
             .stdin(Stdio::piped())

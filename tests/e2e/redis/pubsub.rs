@@ -1,8 +1,8 @@
-//! Clients of one simulated node beside those of a real one: who hears what, byte for byte.
+//! Compares pub/sub delivery on a simulated and a real node, byte for byte.
 //!
-//! Pub/sub is the part in which a client is told what another one did, so that replies of single
-//! calls show little. Here several clients, of both protocols, do the same to both nodes, and after
-//! each call all that any of them got is compared.
+//! In pub/sub one client's command produces output on other connections, so single replies show
+//! little. Here several RESP2 and RESP3 clients send the same commands to both nodes, and after
+//! each command the bytes received by every client are compared.
 
 use std::io::{ErrorKind, Read, Write};
 use std::net::{Ipv4Addr, TcpStream};
@@ -17,10 +17,10 @@ use hashslot_core::words::{Addr, ConnId, Span, Time, split_args};
 use hashslot_tests::real::{Mode, RealServer};
 use hashslot_tests::wait::{TIMEOUT, eventually};
 
-/// How long to listen for unexpected bytes. Later ones fail the comparison of the next call.
+/// How long to wait for unexpected extra bytes. Later ones fail the comparison of the next command.
 const SURPLUS: Duration = Duration::from_millis(10);
 
-/// The clients `2` and `b` speak RESP2, `3` and `c` RESP3.
+/// The client names: `2` and `b` use RESP2, `3` and `c` RESP3.
 const CLIENTS: [char; 4] = ['2', 'b', '3', 'c'];
 
 const SCRIPT: &[&str] = &[
@@ -126,7 +126,7 @@ const SCRIPT: &[&str] = &[
     "b> PUBSUB NUMPAT",
 ];
 
-/// A simulated node, and what its clients were told.
+/// A simulated node driven directly, with its clock and its effect buffer.
 struct Simulated {
     node: Node,
     now: Time,
@@ -161,7 +161,7 @@ impl Simulated {
         self.node.handle(self.now, input, &mut self.effects);
     }
 
-    /// Sends a call; what each client gets.
+    /// Sends a command and returns the bytes that each client receives.
     fn call(&mut self, client: usize, args: &[Bytes]) -> Vec<Vec<u8>> {
         self.effects.drain().for_each(drop);
         let packet = Packet::Client(encode_call(args));
@@ -181,7 +181,7 @@ fn conn_of(client: usize) -> ConnId {
     ConnId(ConnId::ACCEPTED | client as u32)
 }
 
-/// All that comes on a connection: as much as is expected, and whatever follows at once.
+/// Reads `expected` bytes, plus any that follow immediately.
 fn read(stream: &mut TcpStream, expected: usize) -> Vec<u8> {
     let (begun, mut told, mut chunk) = (Instant::now(), Vec::new(), [0; 4096]);
     loop {
@@ -199,7 +199,7 @@ fn read(stream: &mut TcpStream, expected: usize) -> Vec<u8> {
     }
 }
 
-/// Has both nodes own all slots, and serve them.
+/// Assigns all slots to both nodes and waits until they serve them.
 fn prepare(simulated: &mut Simulated, real: &mut TcpStream) {
     let mut both = |line: &str| {
         let args = split_args(line).unwrap();

@@ -1,12 +1,12 @@
-//! What scripts answer: the same ones to a simulated server and to a real one, and every byte of
-//! the replies compared.
+//! Runs the same Lua scripts on a simulated and a real server and compares the replies byte for
+//! byte.
 
 use bytes::Bytes;
 use hashslot_core::node::{Config, Switch};
 use hashslot_tests::real::RealServer;
 use hashslot_tests::real::host::Host;
 
-/// Scripts, each with two keys and two more arguments.
+/// Lua scripts, each run with two keys and two arguments.
 #[rustfmt::skip]
 const SCRIPTS: &[&str] = &[
     "return {KEYS[1],KEYS[2],ARGV[1],ARGV[2],#KEYS,#ARGV}",
@@ -281,7 +281,7 @@ const SCRIPTS: &[&str] = &[
     "return string.format('%s %s',1,2.5)",
 ];
 
-/// Starts both servers, makes the same calls to each, and compares the replies.
+/// Starts both servers, sends the same commands to each, and compares the replies.
 pub(super) fn compare<'a>(calls: impl Iterator<Item = Vec<&'a str>>) {
     let Some(server) = RealServer::start_alone() else { return };
     let host = Host::start(Config { cluster_enabled: Switch::No, ..Config::default() });

@@ -1,5 +1,4 @@
-//! One client of the simulated server beside one of the real one: the same calls on one connection
-//! each, and every byte of the replies compared, in both protocols.
+//! Compares one client session on a simulated and a real server, byte for byte, in RESP2 and RESP3.
 
 use hashslot_core::data::{Protocol, Reply};
 use hashslot_core::node::Config;
@@ -8,8 +7,7 @@ use hashslot_tests::real::{Mode, RealServer};
 
 use super::{call, wait_until_up};
 
-/// Calls of one client about itself, its transactions and what it waits for, on a node with all
-/// slots.
+/// Commands on connection state, transactions and blocking, for a node that owns all slots.
 #[rustfmt::skip]
 const OF_A_CLIENT: &[&str] = &[
     "FLUSHALL", "EXEC", "DISCARD", "EXEC a", "MULTI", "MULTI", "WATCH a", "EXEC a", "EXEC",

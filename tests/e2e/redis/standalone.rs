@@ -1,11 +1,11 @@
-//! A server that belongs to no cluster answers as a real one with one database does.
+//! A standalone simulated server replies like a real one with one database.
 
 use hashslot_core::node::{Config, Switch};
 use hashslot_tests::real::compare::assert_same_replies;
 use hashslot_tests::real::host::Host;
 use hashslot_tests::real::{Beginning, Mode, RealServer};
 
-/// What depends on whether there is a cluster.
+/// Commands whose replies depend on cluster mode.
 #[rustfmt::skip]
 const CALLS: &[&str] = &[
     "SELECT 0", "SELECT 1", "SELECT -1", "SELECT x", "SELECT 99999999999", "SET k 1", "MOVE k 0",

@@ -1,5 +1,5 @@
-//! The real tools, redis-cli and redis-benchmark, and a real server that hands its keys over, all
-//! of them at a simulated node on a real port.
+//! Real tools against a simulated node on a TCP port: redis-cli, redis-benchmark, and MIGRATE from
+//! a real server.
 
 use std::fs;
 use std::io::Write;
@@ -12,7 +12,7 @@ use hashslot_tests::real::{Mode, RealServer};
 
 use super::call;
 
-/// Runs a tool at a port; what it printed.
+/// Runs a tool against a port and returns its stdout and stderr.
 fn run(tool: &str, port: u16, args: &[&str], input: &[u8]) -> String {
     let mut child = Command::new(tool)
         .args(["-h", "127.0.0.1", "-p", &port.to_string()])
@@ -36,7 +36,7 @@ fn said(output: Output, args: &[&str]) -> String {
     said
 }
 
-/// What each mode of redis-cli prints, among other things.
+/// The arguments of each redis-cli mode, with a string that its output must contain.
 const MODES: &[(&[&str], &str)] = &[
     (&["--bigkeys"], "Biggest string found '\"big\"' has 5000 bytes"),
     (&["--memkeys"], "Biggest string found '\"big\"' has 5184 bytes"),

@@ -1,8 +1,8 @@
-//! Users and their rules: one client that makes them and one that is bound by them, on a simulated
-//! server and on a real one, and every byte of the replies compared.
+//! Compares ACL users and rules on a simulated and a real server, byte for byte. One client defines
+//! the rules and another is subject to them.
 //!
-//! Of the commands that a rule tells one by one there is at most one each time, because the real
-//! server has them in an order that changes.
+//! A user's rules list at most one individual command at a time, because the real server lists them
+//! in an unstable order.
 
 use hashslot_core::node::{Config, Switch};
 use hashslot_tests::real::RealServer;
@@ -13,7 +13,7 @@ use hashslot_tests::real::host::Host;
 enum Who {
     /// The user `default`.
     Admin,
-    /// The user `bob`, once it has logged in.
+    /// The user `bob`, after authentication.
     Bob,
 }
 

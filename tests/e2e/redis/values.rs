@@ -1,4 +1,5 @@
-//! What a value is on the wire and in a dump, byte for byte, however large it is.
+//! Compares values of all sizes with the real server, byte for byte, in replies and in DUMP
+//! payloads.
 
 use bytes::Bytes;
 use hashslot_core::data::{Protocol, Reply, Sizes};
@@ -9,7 +10,7 @@ use hashslot_tests::real::pair::Pair;
 
 use super::{Call, call};
 
-/// How many strings are dumped by both servers, and how long they are at most.
+/// The number of strings dumped on both servers, and their maximum length.
 const DUMPS: usize = 2_000;
 const DUMPED_BYTES_MAX: u64 = 3_000;
 
@@ -37,7 +38,7 @@ fn a_dump_is_the_same_bytes_as_on_the_real_server() {
     assert!(packed as usize > DUMPS / 4, "only {packed} were compressed");
 }
 
-/// Elements of many lengths, mostly short.
+/// Generates list elements of varied lengths, mostly short.
 fn elements(dice: &mut Dice) -> Vec<Bytes> {
     let (count, longest) = (1 + dice.below(3_000), [5, 70, 300, 9_000][dice.below(4) as usize]);
     let element = |dice: &mut Dice| match dice.below(3) {
@@ -67,7 +68,7 @@ fn a_list_that_was_built_from_left_to_right_has_the_nodes_of_the_real_one() {
     }
 }
 
-/// The call that makes a key of what the simulated server has under another one.
+/// Builds a RESTORE of `key` from the simulated server's DUMP of `from`.
 fn restore(key: &str, pair: &mut Pair, from: &str) -> Call {
     let Reply::Bulk(payload) = pair.simulate(&call(&format!("DUMP {from}"))) else {
         panic!("{from} is there")
@@ -77,7 +78,7 @@ fn restore(key: &str, pair: &mut Pair, from: &str) -> Call {
     restore
 }
 
-/// HyperLogLogs that grow at their own pace, and with how many elements at a time.
+/// HyperLogLog keys, each with the average number of elements added per round.
 const GROWING: [(&str, u64); 3] = [("{h}1", 1), ("{h}2", 20), ("{h}3", 500)];
 const GROWTHS: usize = 300;
 
@@ -103,8 +104,7 @@ fn a_hyperloglog_is_the_same_bytes_as_on_the_real_server() {
     }
 }
 
-/// Commands that make, cut and tell streams without consumers, who are never seen at the same
-/// millisecond on two servers.
+/// Stream commands that do not involve consumers, whose timestamps never match between two servers.
 const STREAM_COMMANDS: [&str; 7] =
     ["xadd", "xdel", "xtrim", "xsetid", "xgroup|create", "xgroup|setid", "xinfo|stream"];
 
@@ -135,8 +135,8 @@ fn a_stream_has_the_nodes_of_the_real_one() {
     }
 }
 
-/// What is asked of two sorted sets, `k` by scores and `l` by texts, whenever members came and
-/// went. `A` and `B` stand for members, `X` and `Y` for scores, `N` for a small number.
+/// Frequent queries on two sorted sets, `k` by score and `l` lexicographic. `A` and `B` stand for
+/// members, `X` and `Y` for scores, `N` for a small number.
 const OFTEN: &str = "ZRANK k mB | ZREVRANK k mA | ZCOUNT k (X Y | \
     ZRANGE k X (Y BYSCORE WITHSCORES LIMIT N 20 | \
     ZREVRANGEBYSCORE k Y (X WITHSCORES LIMIT N 20 | ZRANGE k A B WITHSCORES LIMIT 0 9 | \
@@ -187,7 +187,7 @@ fn large_sorted_sets_are_in_the_order_of_the_real_ones() {
     }
 }
 
-/// Fields of places: how many, within how many degrees, and with how many digits.
+/// Geo data sets: the number of points, their spread in degrees, and the number of decimals.
 const FIELDS: [(u64, f64, usize); 9] = [
     (20, 0.01, 15),
     (150, 0.01, 5),

@@ -1,4 +1,4 @@
-//! What is wrong with the network stands on the stage, until it is healed.
+//! Network faults are shown on the stage until they are healed.
 
 use hashslot_core::lab::{Answer, Ask, Lab, Request};
 use hashslot_core::view::Fault;

@@ -1,5 +1,5 @@
-//! Texts that mean harm, or were never meant for us: each is shown as text or refused with a word
-//! on why, within a moment, and the lab that is open stays as it was.
+//! Hostile or unrelated input: each text is either shown as plain text or rejected with a reason,
+//! quickly, and the open lab stays unchanged.
 
 use std::time::{Duration, Instant};
 
@@ -16,7 +16,7 @@ fn assert_quick(start: Instant, what: &str) {
     }
 }
 
-/// A lesson of this body, on a cluster as it is written here.
+/// Returns the source of a lesson with this `cluster:` value and body.
 fn lesson(cluster: &str, body: &str) -> String {
     format!(
         "---\nformat: 1\nredis: \"7.0\"\ntitle: Mine\nabout: A lesson.\nminutes: 1\n\
@@ -26,7 +26,8 @@ fn lesson(cluster: &str, body: &str) -> String {
 
 const SMALL: &str = "{ masters: 3, replicas: 1 }";
 
-/// Opens a text on a page that has a lesson open; what is said, if it does not open.
+/// Opens `source` in a lab that already has a lesson open. Also returns the error message if it is
+/// rejected.
 fn open(source: &str) -> (Page, Option<String>) {
     let mut page = Page::at("redirects");
     let before = page.look();
@@ -126,7 +127,7 @@ fn a_slow_or_strange_cluster_opens_in_a_moment() {
     }
 }
 
-/// Lines that would run until the sun is cold.
+/// Steps that would run practically forever.
 const ENDLESS: &[&str] = &[
     "$ run 99999999999999s",
     "$ run 876000h",
@@ -237,7 +238,7 @@ fn a_link_that_unpacks_to_too_much_says_so() {
     assert!(said.contains("unpacks to more than 4 MB"), "{said}");
 }
 
-/// A link whose lesson is a link whose lesson is a link.
+/// A link whose lesson source is itself a link.
 #[test]
 fn a_link_in_a_link_is_refused() {
     let inner = Page::at("redirects").link();

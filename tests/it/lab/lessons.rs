@@ -1,5 +1,5 @@
-//! A whole lesson through the encoded form: every request and response as the page sends them.
-//! What is shared and saved is in `links.rs`, texts that mean harm in `hostile.rs`.
+//! Plays whole lessons through the serialized lab protocol, with the requests that the web app
+//! sends.
 
 use hashslot_core::lab::{Answer, Ask, Pause, SHELF, Shown};
 use hashslot_core::node::Opinion;
@@ -44,8 +44,8 @@ fn nothing_is_shown_failed_before_a_node_believes_it() {
     assert!(dead.opinions.iter().all(|opinion| opinion.opinion == Opinion::Ok));
 }
 
-/// At each moment of each lesson: who is shown to hold another for failed has an event of its own
-/// that says so, not later than that.
+/// At each marked moment of each lesson, every node shown as flagging another PFAIL or FAIL has its
+/// own earlier or simultaneous event that says so.
 #[test]
 fn every_opinion_on_the_stage_has_an_event_behind_it() {
     let mut found = 0;
@@ -158,7 +158,7 @@ fn what_is_out_of_reach_changes_nothing() {
     assert_eq!(late.elapsed, here.elapsed);
 }
 
-/// The line stays a question: nothing is forked for it.
+/// A query does not fork the run.
 #[test]
 fn a_line_that_asks_leaves_the_lesson_alone() {
     let mut page = Page::at(LESSON);
@@ -342,8 +342,8 @@ fn why_a_node_thinks_what_it_thinks_is_answered_from_its_own_past() {
     assert!(nothing.is_empty(), "nothing had happened to it then: {nothing:#?}");
 }
 
-/// What is shown of a failover in the story's pace: each event as it is told, and the silence
-/// before it.
+/// Steps through a lesson's failover with `Filter::Story` and returns the state shown at each
+/// event.
 fn story_of_the_failover(lesson: &str) -> Vec<Shown> {
     let mut page = Page::at(lesson);
     let shown = page.play_until(has_done("$ run until settled"));
@@ -364,7 +364,7 @@ fn story_of_the_failover(lesson: &str) -> Vec<Shown> {
 fn a_failover_is_a_story_of_half_a_minute_with_six_to_eight_stops() {
     for lesson in ["first-five-minutes", "a-master-dies"] {
         let told = story_of_the_failover(lesson);
-        // As the page paces it: 0.6 s for an event, and 0.2 s more after a silence.
+        // The web app's pacing: 0.6 s per event, and 0.2 s more after a gap.
         let is_silent = |shown: &&Shown| shown.passed.is_some_and(|it| it > Span::from_secs(1));
         let silences = told.iter().filter(is_silent).count();
         let seconds = told.len() as f64 * 0.6 + silences as f64 * 0.2;

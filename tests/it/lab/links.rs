@@ -1,4 +1,4 @@
-//! What is shared and saved: a lab as the text of a link, a run as a file.
+//! Sharing and saving: a lab as a link, and a run as a session file.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
@@ -10,10 +10,11 @@ use hashslot_core::words::{Digest, Span};
 use super::page::{Page, has_done, killed};
 
 const LESSON: &str = "a-master-dies";
-/// As long as a link of a shipped lesson may be.
+/// The maximum length of a built-in lesson's link, in bytes.
 const LINK_MAX: usize = 2_048;
 
-/// Opens a link in a fresh lab, which must show the very same, and have the same run.
+/// Opens the link of `page` in a fresh lab, asserts that the state and the digest are the same, and
+/// returns that lab.
 fn assert_opens_the_same(page: &mut Page) -> Page {
     let link = page.link();
     let (shown, digest) = (page.look(), page.digest());
@@ -75,7 +76,7 @@ fn a_link_carries_own_runs_answers_and_counter_runs() {
         shown.lesson.ask
     );
 
-    // A step in the past, another one after it, and a run that is given up again.
+    // A step in the past, another after it, and a branch that is then dropped.
     page.shown(Ask::Seek { elapsed: Span::from_secs(1) });
     page.shown(Ask::Do { line: "$ kill 7002".to_owned() });
     page.print("$ run 12s");
@@ -106,7 +107,7 @@ fn a_link_opens_at_the_moment_that_was_shown() {
     }
 }
 
-/// A lab in which something was done, and what it looks like.
+/// A lab played up to the kill of 7001, and its link.
 fn some_lab() -> (Page, String) {
     let mut page = Page::at(LESSON);
     page.play_until(has_done("$ kill 7001"));
@@ -160,7 +161,7 @@ fn a_link_of_a_lesson_that_was_changed_since_says_so() {
     let link = page.link();
     let old = forged(&link, |saved| saved["o"]["l"]["sum"] = "00000000".into());
     let mut fresh = Page::new();
-    // The text differs, but what was done in it still gives the same run: nothing to be said.
+    // The checksum differs, but the recorded actions give the same run, so there is no note.
     assert_eq!(fresh.open("link", &old).note, None);
     let differs = forged(&old, |saved| saved["h"] = "0123456789abcdef".into());
     let opened = Page::new().open("link", &differs);
@@ -270,7 +271,7 @@ fn a_saved_run_that_ends_otherwise_opens_and_says_so() {
     }
 }
 
-/// A link with something else in it.
+/// Returns `link` with its JSON payload modified by `change`.
 pub fn forged(link: &str, change: impl Fn(&mut serde_json::Value)) -> String {
     let (_, payload) = link.split_once('.').unwrap();
     let bytes = BASE64.decode(payload).unwrap();
@@ -280,7 +281,7 @@ pub fn forged(link: &str, change: impl Fn(&mut serde_json::Value)) -> String {
     pack(&serde_json::to_vec(&saved).unwrap())
 }
 
-/// A link of a stranger's making.
+/// Encodes arbitrary bytes as the payload of a link with a valid checksum.
 pub fn pack(json: &[u8]) -> String {
     let packed = miniz_oxide::deflate::compress_to_vec(json, 9);
     let mut sum = Digest::new();

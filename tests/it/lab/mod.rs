@@ -1,4 +1,4 @@
-//! The lab without a page: what is asked of it, and what it answers.
+//! Tests of the lab's request/response protocol, without a browser.
 
 mod faults;
 mod hostile;

@@ -1,17 +1,19 @@
-//! The page's end of the wire: every request and response as text, as page and worker send them.
+//! A test client for the lab. Every request and response goes through JSON, as between the web app
+//! and its worker.
 
 use hashslot_core::lab::{Answer, Ask, Lab, Request, Response, Shown};
 use hashslot_core::lesson::RunnerAsk;
 use hashslot_core::view::Truth;
 use hashslot_core::words::Span;
 
-/// A page with a lab behind it.
+/// A lab with a client that sends it requests in place of the web app.
 pub struct Page {
     lab: Lab,
     sent: u64,
 }
 
-/// What opens: who it is, what is shown, and what is to be said about it.
+/// The response to opening a text: the built-in lesson's ID if any, the shown state, and an
+/// optional note.
 pub struct Opened {
     pub id: Option<String>,
     pub shown: Shown,
@@ -23,14 +25,14 @@ impl Page {
         Page { lab: Lab::new(), sent: 0 }
     }
 
-    /// A page on which a shipped lesson is open.
+    /// Creates a lab with the built-in `lesson` open.
     pub fn at(lesson: &str) -> Page {
         let mut page = Page::new();
         page.shown(Ask::Open { lesson: lesson.to_owned() });
         page
     }
 
-    /// Sends a request as text and reads the response from text.
+    /// Sends a request and returns the response, round-tripping both through JSON.
     pub fn ask(&mut self, ask: Ask) -> Answer {
         self.sent += 1;
         let request = serde_json::to_string(&Request { id: self.sent, ask }).unwrap();
@@ -55,7 +57,7 @@ impl Page {
         self.shown(Ask::Show)
     }
 
-    /// Does a line; what it printed.
+    /// Runs a script line and returns its output.
     pub fn print(&mut self, line: &str) -> Vec<String> {
         match self.ask(Ask::Do { line: line.to_owned() }) {
             Answer::Did { printed, .. } => printed,
@@ -63,7 +65,7 @@ impl Page {
         }
     }
 
-    /// What a request that cannot be done is answered with.
+    /// Sends a request that must be rejected and returns the hint.
     pub fn hint(&mut self, ask: Ask) -> String {
         match self.ask(ask) {
             Answer::Refused { hint } => hint,
@@ -75,7 +77,7 @@ impl Page {
         self.ask(Ask::OpenText { file: file.to_owned(), source: source.to_owned() })
     }
 
-    /// Opens a text that must open.
+    /// Opens a text; panics if it is rejected.
     pub fn open(&mut self, file: &str, source: &str) -> Opened {
         match self.open_text(file, source) {
             Answer::Opened { id, shown, note, .. } => Opened { id, shown: *shown, note },
@@ -83,7 +85,7 @@ impl Page {
         }
     }
 
-    /// The lab as the text of a link.
+    /// Returns the lab's share link.
     pub fn link(&mut self) -> String {
         match self.ask(Ask::Link) {
             Answer::Link { text } => text,
@@ -91,7 +93,7 @@ impl Page {
         }
     }
 
-    /// The run as the text of a file.
+    /// Saves the run and returns the file name and its contents.
     pub fn saved(&mut self) -> (String, String) {
         match self.ask(Ask::SaveRun) {
             Answer::Saved { file, text } => (file, text),
@@ -99,17 +101,17 @@ impl Page {
         }
     }
 
-    /// The digest of the run at the moment that is shown.
+    /// The digest of the run at the time shown.
     pub fn digest(&mut self) -> Vec<String> {
         self.print("$ digest")
     }
 
-    /// Shows the last moment that there is.
+    /// Seeks to the present.
     pub fn present(&mut self) -> Shown {
         self.shown(Ask::Seek { elapsed: Span::MAX })
     }
 
-    /// Does what the lesson waits for, always with this option of a question.
+    /// Performs the lesson's next action, answering any question with `option`.
     pub fn go_on(&mut self, shown: &Shown, option: usize) -> Shown {
         match &shown.lesson.ask {
             RunnerAsk::Predict { .. } => self.shown(Ask::Choose { option }),
@@ -118,7 +120,7 @@ impl Page {
         }
     }
 
-    /// Plays the lesson until something is so.
+    /// Plays the lesson until the predicate holds.
     pub fn play_until(&mut self, is_there: impl Fn(&Shown) -> bool) -> Shown {
         let mut shown = self.look();
         for _ in 0..300 {
@@ -131,12 +133,12 @@ impl Page {
     }
 }
 
-/// Whether a process is gone.
+/// Whether any node's process is gone.
 pub fn killed(shown: &Shown) -> bool {
     shown.stage.nodes.iter().any(|node| node.truth == Truth::Gone)
 }
 
-/// Whether the lesson has done a step.
+/// Returns a predicate for whether the lesson has run `step`.
 pub fn has_done(step: &str) -> impl Fn(&Shown) -> bool {
     move |shown| shown.lesson.done.iter().any(|done| done.step == step)
 }

@@ -1,7 +1,8 @@
-//! Each mistake in a lesson gives the right error at the right place: one golden file each.
+//! Each kind of lesson error produces the right diagnostic at the right position, with one golden
+//! file each.
 //!
-//! `lessons-bad/<mistake>.md` must give what `lessons-bad/<mistake>.txt` shows. To write the golden
-//! files anew, run the test with `UPDATE_GOLDEN=1` and read the difference.
+//! `lessons-bad/<error>.md` must produce the output in `lessons-bad/<error>.txt`. To regenerate the
+//! golden files, run the test with `UPDATE_GOLDEN=1` and review the diff.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -11,7 +12,7 @@ use std::sync::Arc;
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Colour, Diagnostic, Lesson, render_all};
 
-/// Lessons whose mistake only a run can show.
+/// Lessons whose error is found only by running them.
 const SHOWN_BY_A_RUN: [&str; 3] = ["two_options", "counter_run", "goal_run"];
 
 fn bad_lessons() -> BTreeMap<String, PathBuf> {
@@ -46,7 +47,7 @@ fn each_mistake_gives_its_error() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// Plays a lesson on a simulated cluster.
+/// Runs a lesson on a simulated cluster and returns its diagnostics.
 fn mistakes_of_a_run(lesson: Lesson) -> Vec<Diagnostic> {
     let lesson = Arc::new(lesson);
     let played = Player::test(Arc::clone(&lesson));

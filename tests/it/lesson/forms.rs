@@ -1,4 +1,4 @@
-//! A lesson means the same in any script, with any input method, and from any release.
+//! A lesson means the same in any writing system, with any input method, and from any release.
 
 use std::fs;
 use std::process::Command;
@@ -67,7 +67,7 @@ fn parse(source: &str) -> Lesson {
     Lesson::parse("x.md", source).unwrap_or_else(|it| panic!("{}", render_all(&it, Colour::Plain)))
 }
 
-/// The mistakes of a lesson, from its text or from its run.
+/// The rendered diagnostics of a lesson, from parsing or from running it.
 fn mistakes(body: &str) -> String {
     let found = Lesson::parse("x.md", &format!("{FRONT}{body}")).map(|lesson| {
         let player = Player::test(lesson.into());
@@ -76,7 +76,7 @@ fn mistakes(body: &str) -> String {
     render_all(&found.unwrap_or_else(|mistakes| mistakes), Colour::Plain)
 }
 
-/// Runs a command on a lesson: the exit code, stdout and stderr.
+/// Runs a command on a lesson and returns the exit code, stdout and stderr.
 fn hashslot(args: &[&str], body: &str) -> (i32, String, String) {
     let folder = tempfile::tempdir().unwrap();
     fs::write(folder.path().join("x.md"), format!("{FRONT}{body}")).unwrap();

@@ -1,4 +1,4 @@
-//! What `hashslot explore` finds: short runs that play again as lessons.
+//! `hashslot explore` finds short runs that replay as lessons.
 
 use std::fs;
 use std::io::{BufRead, BufReader};
@@ -59,7 +59,7 @@ fn what_was_not_found_is_said() {
 fn ctrl_c_ends_a_search_and_keeps_what_was_found() {
     let mut command = Command::new(binary());
     command.args(["explore", "--json", "--within", "20m"]);
-    // No rule is broken, so the second one is never found.
+    // No rule is broken, so the second property is never found.
     command.args(["--find", "two-masters", "--find", "broken-invariant"]);
     let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
@@ -87,7 +87,8 @@ fn file(name: &str, bytes: &[u8]) -> PathBuf {
     path
 }
 
-/// What `hashslot run` prints of a find, whose link opens the same lesson.
+/// Asserts that a finding's link opens its lesson, and returns the output of `hashslot run` on that
+/// lesson.
 fn replayed(find: &Value, name: &str) -> String {
     let text = find["lesson"].as_str().unwrap();
     let source = find["fragment"].as_str().unwrap().to_owned();
@@ -135,7 +136,7 @@ fn the_best_find_of_all_parts_is_kept_in_any_order() {
     let (short, mut long) = (part("1/2"), part("2/2"));
     assert_ne!(short["seed"], long["seed"]);
     long["faults"] = 9.into();
-    // As the shell of Windows writes it.
+    // UTF-16 with a byte order mark, as Windows PowerShell writes it.
     let wide: Vec<u8> =
         format!("\u{feff}{short}\r\n").encode_utf16().flat_map(u16::to_le_bytes).collect();
     let files = [

@@ -1,4 +1,4 @@
-//! Goals: how a learner reaches one, what counts, and that par is the least.
+//! Goals: how a learner reaches one, which steps count, and that par is the minimum.
 
 use std::fs;
 use std::path::Path;
@@ -41,7 +41,7 @@ solution: run 10s
 ```
 "#;
 
-/// A lesson that stands at its goal.
+/// A lab whose lesson is waiting at its goal.
 struct Table(Lab);
 
 impl Table {
@@ -64,7 +64,7 @@ impl Table {
         }
     }
 
-    /// Does lines, each after all that was done before it; what is shown then.
+    /// Runs each line at the present and returns the final state.
     fn does(&mut self, lines: &[&str]) -> Shown {
         for line in lines {
             self.shown(Ask::Do { line: (*line).to_owned() });
@@ -173,7 +173,7 @@ fn a_link_opens_at_the_goal_as_it_was() {
     assert_eq!(spent(&other.does(&["$ run 10s"])), Some(2));
 }
 
-/// The mistakes of a lesson's goals that a search finds.
+/// Searches a lesson's goals for cheaper solutions. Returns the number of goals and the findings.
 fn searched(file: &str, source: &str) -> (usize, Vec<Finding>) {
     let lesson = Arc::new(Lesson::parse(file, source).unwrap());
     let goals = lesson.blocks.iter().filter(|block| matches!(block, Block::Goal(_))).count();

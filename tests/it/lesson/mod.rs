@@ -1,4 +1,4 @@
-//! Lessons as texts: how they are read, what is said of mistakes, how they are run.
+//! Lesson files: parsing, diagnostics and running.
 
 mod errors;
 mod forms;

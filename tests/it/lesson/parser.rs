@@ -1,4 +1,4 @@
-//! The lesson parser reads anything without a panic, and points into the file when it refuses.
+//! The lesson parser never panics, and its errors point into the file.
 
 use std::sync::Arc;
 
@@ -76,7 +76,8 @@ fn check(source: &str) {
     }
 }
 
-/// Plays a lesson to its end, with the same output for every step; and rewrites it.
+/// Runs a lesson to its end with a fixed output for every step, then rewrites it and parses the
+/// result.
 fn play(lesson: Lesson) {
     let lesson = Arc::new(lesson);
     let mut runner = Runner::new(Arc::clone(&lesson), Mode::Test, Target::Simulator);

@@ -1,4 +1,4 @@
-//! The runner as a state machine: what it asks for, in which order, and how it goes on.
+//! The lesson runner as a state machine: its requests, their order, and resuming.
 
 use std::sync::Arc;
 
@@ -52,7 +52,7 @@ fn runner(mode: Mode, target: Target) -> Runner {
     Runner::new(Arc::new(lesson), mode, target)
 }
 
-/// What a target without a cluster says to each ask.
+/// The observation that a mock target returns for each request.
 fn observe(ask: &RunnerAsk) -> Observation {
     match ask {
         RunnerAsk::Perform { action, .. } => Observation::Printed(print(&action.to_string())),
@@ -79,7 +79,7 @@ fn short(ask: &RunnerAsk) -> String {
     }
 }
 
-/// Plays to the end and answers the asks in order.
+/// Runs the lesson to its end and returns the runner and a summary of each request.
 fn play(mut runner: Runner) -> (Runner, Vec<String>) {
     let mut asks = Vec::new();
     while runner.next() != RunnerAsk::Done {

@@ -1,4 +1,4 @@
-//! What a lesson says is true under any seed: chance may decide, but not whether it is right.
+//! Every built-in lesson passes under other seeds.
 
 use std::fs;
 use std::path::Path;

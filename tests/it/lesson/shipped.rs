@@ -1,4 +1,4 @@
-//! The shipped lessons read without a mistake, and the documents keep up with the grammar.
+//! The built-in lessons parse without errors, and the documentation covers the grammar.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -29,7 +29,7 @@ fn shipped_lessons_have_no_mistakes_and_ask_early() {
     assert!(count >= 2);
 }
 
-/// What a newcomer sees first must cost no patience.
+/// The introductory lesson must be quick to read.
 #[test]
 fn the_first_five_minutes_are_short() {
     let file = "00-first-five-minutes.md";
@@ -63,7 +63,7 @@ fn shipped() -> impl Iterator<Item = Lesson> {
     SHELF.iter().map(|shelved| Lesson::parse(shelved.file, shelved.source).unwrap())
 }
 
-/// A block is one press, and set-up needs none.
+/// Each lab block takes one button press; setup blocks take none.
 #[test]
 fn no_lesson_needs_three_presses_without_something_to_read_or_decide() {
     for lesson in shipped() {
@@ -74,7 +74,7 @@ fn no_lesson_needs_three_presses_without_something_to_read_or_decide() {
     }
 }
 
-/// A lesson of five minutes is over before a goal is due.
+/// Lessons of up to five minutes need no goal.
 #[test]
 fn the_learner_has_a_goal_for_every_five_minutes() {
     for lesson in shipped().filter(|lesson| lesson.front.minutes > 5) {

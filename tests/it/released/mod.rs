@@ -38,12 +38,12 @@ fn releases() -> Vec<PathBuf> {
     folders
 }
 
-/// The folder that `STORE_RELEASE` asks for.
+/// The folder of the release named by `STORE_RELEASE`, if it is set.
 fn new_release() -> Option<PathBuf> {
     Some(root().join("tests/released").join(env::var_os("STORE_RELEASE")?))
 }
 
-/// Asserts that every line of a stored list is still there.
+/// Asserts that `today` contains every line of each release's stored `list`.
 fn assert_still_there(list: &str, today: &BTreeSet<String>) {
     if let Some(folder) = new_release() {
         fs::create_dir_all(&folder).unwrap();

@@ -1,4 +1,4 @@
-//! Names that were released stay: commands, options and their values, steps, the fields of JSON.
+//! Released names remain valid: commands, options and their values, steps, and JSON fields.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -17,7 +17,8 @@ fn print(args: &[&str]) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-/// The commands, options and named values that a help text tells of, each behind its command.
+/// Collects the subcommands, options and named values from the help texts, recursively, each
+/// prefixed with its command.
 fn words_of_help(command: &[&str], found: &mut BTreeSet<String>) {
     let help = print(&[command, &["--help"]].concat());
     let (mut part, mut option) = ("", String::new());

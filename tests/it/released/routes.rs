@@ -1,4 +1,4 @@
-//! The routes of a served cluster go on answering with the fields that were released.
+//! The HTTP routes of a served cluster still return the released fields.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,7 @@ use hashslot_tests::shape;
 
 use super::assert_still_there;
 
-/// Each request that was released, and the paths of the fields in its answer.
+/// Sends each released request and returns its status and the JSON paths in its response.
 fn fields(served: &Served) -> BTreeSet<String> {
     let http = Http::of(served);
     let mut found = BTreeSet::new();

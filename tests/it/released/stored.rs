@@ -1,8 +1,7 @@
-//! What people stored with a released version opens whole: to the same run, at the same place.
+//! Data stored by a released version opens to the same run and the same position.
 //!
-//! `released/<commit>/` holds what that release wrote: links, saved runs, the progress of a
-//! browser, results, findings, and its lessons. Beside each link and run is the state that it
-//! opened to.
+//! `released/<commit>/` holds that release's output: links, saved runs, browser progress, results,
+//! findings, and its lessons. Next to each link and run is the state that it opened to.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -22,7 +21,7 @@ use super::{new_release, releases};
 use crate::lab::links::forged;
 use crate::lab::page::Page;
 
-/// What must be the same when something stored is opened; sentences may be worded better.
+/// The state that must not change when stored data is opened. Event wording may change.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 struct State {
     lesson: Option<String>,
@@ -32,13 +31,13 @@ struct State {
     present: Span,
     block: usize,
     pause: Pause,
-    /// Each step of the lesson that was done, and what it printed.
+    /// Each completed lesson step and its output.
     done: Vec<(String, Vec<String>)>,
-    /// The blocks of the questions that were answered.
+    /// The block indexes of the answered questions.
     answered: Vec<usize>,
-    /// The runs side by side: what was done differently, and when.
+    /// The name, start and end of each branch.
     runs: Vec<(String, Span, Span)>,
-    /// The slots of each node at the moment that is shown.
+    /// The slots of each node at the time shown.
     nodes: BTreeMap<u16, Vec<String>>,
 }
 
@@ -75,14 +74,14 @@ impl State {
     }
 }
 
-/// What a run left on each node, in the order of their ports.
+/// The final state of one node after a run.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 struct Remains {
     port: u16,
     master: bool,
     epoch: u64,
     slots: String,
-    /// The digest of all keys and values, as `DEBUG DIGEST` tells it.
+    /// The digest of all keys and values, as reported by `DEBUG DIGEST`.
     data: String,
 }
 
@@ -101,7 +100,7 @@ impl Remains {
     }
 }
 
-/// The files of one kind, of every release.
+/// The files with this extension in the `kind` folder of every release.
 fn stored(kind: &str, ending: &str) -> Vec<PathBuf> {
     let folders = releases().into_iter().map(|release| release.join(kind));
     let mut found: Vec<PathBuf> = folders
@@ -133,7 +132,8 @@ fn a_stored_link_opens_to_the_same_state() {
     }
 }
 
-/// A link counts presses. So a stored link, cut after some presses, is the one of that moment.
+/// A link stores a count of button presses, so lowering the count of a stored link gives the link
+/// of that earlier point.
 #[test]
 fn a_link_from_the_middle_of_a_block_opens_there_and_one_press_finishes_the_block() {
     let mut checked = 0;
@@ -183,12 +183,12 @@ fn a_stored_run_is_played_to_the_same_end() {
     for path in runs {
         let text = read(&path);
         let (session, ending) = Session::open(&text).unwrap();
-        // The list of commands is part of what was answered, and it grows.
+        // The reply to COMMAND is part of the digest, and the command list grows between releases.
         let lists_commands = text.contains("COMMAND");
         match ending {
             Ending::Same => {}
             Ending::Differs { .. } => assert!(lists_commands, "{}", path.display()),
-            // A server that was killed wrote no last line.
+            // A server that was killed wrote no `end` line.
             Ending::Missing => torn += 1,
         }
         let end = |text: &str| text.lines().take_while(|line| !line.starts_with("end ")).count();
@@ -256,7 +256,7 @@ fn stored_findings_are_merged_and_keep_their_lessons() {
     }
 }
 
-/// A later correction changes digests. The stored files stand in for that with a changed digest.
+/// Simulates a later fix that changes digests by altering the digest in a stored link.
 #[test]
 fn a_link_with_an_older_digest_opens_whole_and_says_so() {
     let release = releases().into_iter().find(|path| path.ends_with("6928b8e")).unwrap();
@@ -283,7 +283,7 @@ fn a_run_with_an_older_digest_opens_in_every_command_and_says_so() {
     let (run, _) = text.rsplit_once('=').unwrap();
     let folder = tempfile::tempdir().unwrap();
     fs::write(folder.path().join("old.session"), format!("{run}=0123456789abcdef\n")).unwrap();
-    // `run` verifies a file, so another digest is its exit code 1.
+    // `run` verifies the file, so a different digest gives exit code 1.
     for (command, code) in [(&["run"][..], 1), (&["events"], 0), (&["shell", "--load"], 0)] {
         let output = hashslot(&[command, &["old.session"]].concat(), folder.path());
         let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
@@ -292,7 +292,7 @@ fn a_run_with_an_older_digest_opens_in_every_command_and_says_so() {
     }
 }
 
-/// With `STORE_RELEASE`, the files are kept as those of a new release.
+/// With `STORE_RELEASE`, the files are saved as the fixtures of a new release.
 #[test]
 fn what_this_version_stores_opens_again() {
     let scratch = tempfile::tempdir().unwrap();
@@ -334,7 +334,7 @@ fn what_this_version_stores_opens_again() {
     }
 }
 
-/// Wrong answers, counter-runs, and runs of one's own, one of them in the past.
+/// A lab with a wrong answer, its counter-run, and user branches, one of them forked in the past.
 fn own_runs() -> Page {
     let mut page = Page::at("a-master-dies");
     page.play_until(|shown| matches!(shown.lesson.ask, RunnerAsk::Predict { .. }));
@@ -351,7 +351,7 @@ fn own_runs() -> Page {
     page
 }
 
-/// A lesson that does not come with the program, with so many paragraphs more.
+/// A lab with a custom lesson that has `paragraphs` extra paragraphs.
 fn own_lesson(paragraphs: usize) -> Page {
     let shelved = SHELF.iter().find(|shelved| shelved.id == "redirects").unwrap();
     let more =

@@ -1,4 +1,4 @@
-//! The interface for programs: what it answers, and to whom.
+//! The HTTP control API: its responses and its access rules.
 
 use std::process::Command;
 
@@ -190,7 +190,7 @@ fn ctl_speaks_to_the_served_cluster() {
     let (code, _, said) = ctl(&["do", "$ kil 7000"]);
     assert_eq!(code, 1);
     assert_eq!(said.matches("did you mean `kill`?").count(), 1, "{said}");
-    // A typing mistake must not pass for a fault in somebody's test.
+    // A typo must not look like a successfully injected fault in a user's test.
     let (code, shown, said) = ctl(&["do", "$ kill 9"]);
     assert_eq!((code, &*shown), (1, ""));
     assert!(said.contains("there is no node 9"), "{said}");

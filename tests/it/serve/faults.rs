@@ -1,4 +1,4 @@
-//! What is done to nodes, as connected clients see it.
+//! Node faults as seen by connected clients.
 
 use hashslot_tests::served::{Served, Wire};
 use hashslot_tests::wait::{TIMEOUT, eventually};

@@ -1,4 +1,4 @@
-//! The WebSocket over which a page watches.
+//! The WebSocket through which the web app follows a served cluster.
 
 use std::net::TcpStream;
 
@@ -10,7 +10,7 @@ use tungstenite::client::IntoClientRequest;
 use tungstenite::stream::MaybeTlsStream;
 use tungstenite::{Message, WebSocket, connect};
 
-/// A page without a browser.
+/// A WebSocket client in place of the web app.
 struct Page {
     socket: WebSocket<MaybeTlsStream<TcpStream>>,
     asked: u64,

@@ -1,4 +1,4 @@
-//! `hashslot serve --redis` as real clients meet it: with the binary, real sockets and real files.
+//! End-to-end tests of `hashslot serve --redis` with the real binary, sockets and files.
 
 mod control;
 mod faults;

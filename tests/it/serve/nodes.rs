@@ -1,4 +1,4 @@
-//! The nodes that real clients meet.
+//! The served nodes as seen by real clients.
 
 use std::process::Command;
 

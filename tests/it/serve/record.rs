@@ -1,4 +1,4 @@
-//! What real clients do is written down, and played again to the same end.
+//! The traffic of real clients is recorded and replays to the same digest.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
@@ -10,7 +10,7 @@ use hashslot_tests::wait::eventually;
 
 fn file(name: &str) -> PathBuf {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
-    // It is there if the test ran before.
+    // The file exists if the test ran before.
     let _ = std::fs::remove_file(&path);
     path
 }
@@ -19,7 +19,7 @@ fn play(path: &Path) -> Output {
     Command::new(binary()).arg("run").arg(path).output().unwrap()
 }
 
-/// Clients of several nodes, and a failover while they are there.
+/// Sends client traffic to several nodes and triggers a failover.
 fn use_it(served: &Served) {
     let mut client = served.wire(2);
     for round in 0..50 {

@@ -1,4 +1,4 @@
-//! What one peer may cost the others, and the machine.
+//! Resource limits: one client cannot starve the others or exhaust memory.
 
 use hashslot_tests::served::{Http, Served, Wire};
 use hashslot_tests::wait::eventually;

@@ -1,4 +1,4 @@
-//! Who is let in, and to whom it is served.
+//! Authentication and bind addresses of a served cluster.
 
 use std::process::Command;
 
@@ -53,11 +53,11 @@ fn with_a_password_nodes_and_page_want_it() {
 #[test]
 fn all_addresses_can_be_served_without_a_password_on_purpose() {
     let served = Served::start(&["--bind", "0.0.0.0", "--no-auth"]);
-    // Whoever connects is told of the other nodes by the address that has led to this one.
+    // Redirects use the address through which the client connected.
     assert_eq!(served.wire(0).ask("GET foo"), format!("MOVED 12182 127.0.0.1:{}", served.port(2)));
 }
 
-/// Opens the page's WebSocket with this header; the status of a refusal.
+/// Opens the `/live` WebSocket with this header. The error is the HTTP status of a rejection.
 fn open_socket(served: &Served, header: (&'static str, &str)) -> Result<(), u16> {
     let url = format!("ws://127.0.0.1:{}/live", served.page());
     let mut request = url.into_client_request().unwrap();

@@ -1,5 +1,4 @@
-//! The program never destroys a file, loses an exit code, leaks a password or hides what it could
-//! not do.
+//! The CLI never destroys a file, loses an exit code, leaks a password or hides a failure.
 
 mod class;
 mod output;
@@ -40,7 +39,7 @@ fn lesson(front: &str, steps: &str) -> String {
     )
 }
 
-/// A text as editors and spreadsheets save it.
+/// The text in the encodings and line endings that editors and spreadsheets produce.
 fn encodings(text: &str) -> Vec<Vec<u8>> {
     let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
     vec![

@@ -1,4 +1,4 @@
-//! How `check` reaches a server, and what it says when it cannot tell.
+//! How `hashslot check` connects to a server, and how it reports items that it cannot check.
 
 use std::fs;
 use std::io::{Read, Write};
@@ -11,7 +11,7 @@ use tempfile::tempdir;
 
 use super::{command, outcome, run};
 
-/// The numbers of the items with entries in this list.
+/// The numbers of the report items whose field `list` is not empty.
 fn items(report: &str, list: &str) -> Vec<u64> {
     let report: Value = serde_json::from_str(report).unwrap();
     let items = report["items"].as_array().unwrap().iter();
@@ -80,7 +80,7 @@ fn tls_trusts_the_named_authority_and_no_other() {
     hashslot::certificates::Certificates::ensure(&folder.path().join("other"), &[]).unwrap();
     let url = format!("rediss://localhost:{}", served.port(0));
     let check = |more: &[&str]| {
-        // Without a PATH, redis-cli cannot help.
+        // With an empty PATH, redis-cli cannot be used.
         outcome(command(folder.path(), &[&["check", &url], more].concat()).env("PATH", ""))
     };
     let (_, printed, said) = check(&["--cacert", "own/ca.crt"]);

@@ -1,4 +1,4 @@
-//! redis.conf, `--set`, and the passwords in a record.
+//! redis.conf, `--set`, and the masking of passwords in recordings.
 
 use std::fs;
 

@@ -1,7 +1,7 @@
-//! Whether a served cluster gets slower with its age: an old one, which has answered ten million
-//! calls, beside a new one. They take turns, so that what else the machine does falls on both.
+//! Measures whether a served cluster slows down over time, by comparing one that has served ten
+//! million commands with a fresh one. Their runs alternate, so that background load affects both.
 //!
-//! After so many calls a server has begun to forget the oldest part of its run.
+//! After that many commands a server has begun to discard the oldest part of its run.
 
 use std::io;
 
@@ -13,7 +13,7 @@ const PAIRS: usize = 7;
 const CALLS_BEFORE: &str = "10000000";
 const CALLS: &str = "1000000";
 
-/// The rows of this file; none where there is no redis-cli.
+/// Runs the aging benchmarks; empty if redis-cli is missing.
 pub fn measure() -> io::Result<Vec<Measure>> {
     if !has_redis_cli() {
         return Ok(Vec::new());
@@ -30,7 +30,7 @@ pub fn measure() -> io::Result<Vec<Measure>> {
     Ok(measures)
 }
 
-/// How fast an old server is beside a new one, the median.
+/// The median throughput ratio of an aged server to a fresh one.
 fn ratio(trace: &'static str) -> io::Result<Option<f64>> {
     let options = Options { trace, ..Options::default() };
     let start = || Servers::cluster(Side::Simulated, &options, 1);

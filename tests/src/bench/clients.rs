@@ -1,5 +1,5 @@
-//! Real clients on a served cluster beside a real one: ratios, each the median of pairs of runs
-//! that follow one another, so that what else the machine does falls on both.
+//! Client throughput on a served cluster relative to a real one. Each ratio is the median over
+//! pairs of consecutive runs, so that background load affects both.
 
 use std::io;
 use std::process::Command;
@@ -9,13 +9,13 @@ use crate::judges::{Options, Servers, Side, has_redis_cli, program};
 
 const PAIRS: usize = 9;
 const SECONDS: &str = "3";
-/// As many calls redis-benchmark makes of each kind.
+/// The number of requests per redis-benchmark run without pipelining.
 const CALLS: &str = "150000";
-/// The hash tag of its keys.
+/// The hash tag of the benchmark keys.
 const TAG: &str = "bench";
 const CALLS_PIPELINED: &str = "1000000";
 
-/// The rows of this file; fewer where redis-py or Redis 7.0 is not installed.
+/// Runs the client benchmarks, skipping those that need a missing redis-py or Redis 7.0.
 pub fn measure() -> io::Result<Vec<Measure>> {
     let mut measures = Vec::new();
     if !has_redis_cli() {
@@ -41,19 +41,19 @@ pub fn measure() -> io::Result<Vec<Measure>> {
     Ok(measures)
 }
 
-/// A real cluster, and a simulated one.
+/// Starts a real and a simulated cluster, in that order.
 pub(super) fn sides(trace: &'static str) -> Option<[Servers; 2]> {
     let options = Options { trace, ..Options::default() };
     let real = Servers::cluster(Side::Real, &options, 1)?;
     Some([real, Servers::cluster(Side::Simulated, &options, 1)?])
 }
 
-/// How much faster the simulated one is, the median.
+/// The median ratio of simulated to real throughput over `PAIRS` pairs of runs.
 fn ratio(sides: &[Servers; 2], run: impl Fn(&Servers) -> io::Result<f64>) -> io::Result<f64> {
     ratio_of(PAIRS, sides, run)
 }
 
-/// The same of so many pairs of runs.
+/// The median ratio of simulated to real throughput over `pairs` pairs of runs.
 pub(super) fn ratio_of(
     pairs: usize,
     sides: &[Servers; 2],
@@ -78,7 +78,7 @@ fn redis_py(servers: &Servers) -> io::Result<f64> {
     number(&mut command, |line| line.trim().parse().ok())
 }
 
-/// Of one kind of call on 100,000 keys. A hash tag puts them on one master.
+/// The requests per second of SET or GET on 100,000 keys, which a hash tag puts on one master.
 pub(super) fn redis_benchmark(
     servers: &Servers,
     kind: &str,
@@ -90,7 +90,8 @@ pub(super) fn redis_benchmark(
     redis_benchmark_of(servers, TAG, &call[..if kind == "set" { 5 } else { 4 }], depth, calls)
 }
 
-/// The same of what its last arguments say, at the master that owns this key.
+/// The requests per second of redis-benchmark with the arguments `what`, against the master that
+/// owns `key`.
 pub(super) fn redis_benchmark_of(
     servers: &Servers,
     key: &str,
@@ -101,11 +102,11 @@ pub(super) fn redis_benchmark_of(
     let port = servers.port(servers.owner(key)).to_string();
     let mut command = Command::new("redis-benchmark");
     command.args(["-p", &port, "-P", depth, "-n", calls, "--csv", "-q"]).args(what);
-    // The name of the call comes first, and may have commas; then the rate, and six latencies.
+    // The CSV row has the command, which may contain commas, then the rate and six latencies.
     number(&mut command, |line| line.rsplit(',').nth(6)?.trim_matches('"').parse().ok())
 }
 
-/// The last number that a program prints.
+/// Runs a program and returns the number that `read` parses from its last matching output line.
 fn number(command: &mut Command, read: impl Fn(&str) -> Option<f64>) -> io::Result<f64> {
     let output = command.output()?;
     let text = String::from_utf8_lossy(&output.stdout);

@@ -1,10 +1,10 @@
-//! How long 300 nodes need to form a cluster in the page, by the page's own clock: from the moment
-//! at which the file is dropped until the lesson stands there.
+//! The time for 300 nodes to form a cluster in the browser, by the page's clock: from dropping the
+//! file until the lesson is shown.
 
 use super::{Goal, Measure};
 use crate::browser::{Browser, CommandServer, LARGE, LARGE_TITLE, Screen, Theme};
 
-/// Notes when a lesson of this title is shown.
+/// JavaScript that records the time until the large lesson's title is shown.
 fn look() -> String {
     format!(
         "const begun = performance.now();
@@ -19,7 +19,7 @@ fn look() -> String {
     )
 }
 
-/// The row of this file; none where there is no browser.
+/// Runs the cluster formation benchmark; `None` if no browser is available.
 pub async fn measure(server: &CommandServer) -> Option<Measure> {
     let browser = Browser::start().await?;
     let url = format!("{}#lesson=first-five-minutes", server.url);

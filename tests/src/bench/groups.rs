@@ -1,5 +1,5 @@
-//! Each group of commands on a served cluster beside a real one: how much faster the simulated one
-//! does the same calls, alone and with 16 in a pipeline.
+//! The throughput of each command group on a served cluster relative to a real one, without
+//! pipelining and with a pipeline of 16.
 
 use std::io;
 
@@ -8,16 +8,16 @@ use super::{Goal, Measure};
 use crate::judges::{Servers, has_redis_cli};
 
 const PAIRS: usize = 5;
-/// So many different members, fields and places there are.
+/// The number of distinct members, fields and geo points.
 const MEMBERS: &str = "10000";
 
-/// How many calls are under way at once, how many are made of each command, and the goal.
+/// The pipeline depth, the number of requests per command, and the target ratio.
 const LOADS: [(&str, &str, f64); 2] = [("1", "30000", 0.7), ("16", "150000", 0.6)];
 
-/// One master has all keys.
+/// A hash tag that puts all keys on one master.
 const KEY: &str = "{bench}";
 
-/// Commands that change a value of a type, and that read it. `K` stands for [`KEY`].
+/// A write and a read command for each group. `K` stands for [`KEY`].
 #[rustfmt::skip]
 const GROUPS: [(&str, [&str; 2]); 11] = [
     ("strings", ["INCR Kn", "GETRANGE Kn 0 2"]),
@@ -33,7 +33,7 @@ const GROUPS: [(&str, [&str; 2]); 11] = [
     ("scripts", ["EVAL return{redis.call('INCR',KEYS[1])} 1 Ki", "EVAL return{ARGV[1]} 1 Ki a"]),
 ];
 
-/// The rows of this file; none where Redis 7.0 is not installed.
+/// Runs the command group benchmarks; empty if Redis 7.0 is not installed.
 pub fn measure() -> io::Result<Vec<Measure>> {
     let mut measures = Vec::new();
     let Some(sides) = has_redis_cli().then(|| sides("off")).flatten() else { return Ok(measures) };
@@ -48,7 +48,7 @@ pub fn measure() -> io::Result<Vec<Measure>> {
     Ok(measures)
 }
 
-/// How many calls a second are answered, if as many are made of each command.
+/// The requests per second for an equal mix of `commands`.
 fn rate(servers: &Servers, commands: &[&str], depth: &str, calls: &str) -> io::Result<f64> {
     let mut seconds_per_call = 0.0;
     for command in commands {

@@ -1,14 +1,13 @@
-//! What the page's process holds for itself: its private pages, as Linux counts them.
+//! The private memory of the browser's renderer process, as reported by Linux.
 //!
-//! That is everything in it: the JavaScript heap, the wasm memory of page and worker, the document
-//! and its pictures; and Chromium's own share, which a page cannot do without. Code that all
-//! processes have in common is not counted.
+//! This includes the JavaScript heap, the wasm memory of page and worker, the document and its
+//! images, and Chromium's own per-page overhead. Shared code is not counted.
 
 use std::fs;
 use std::path::Path;
 
-/// The private memory of the largest renderer among a driver's descendants, in megabytes; nothing
-/// on a system that does not tell.
+/// The private memory of the largest renderer descended from the process `driver`, in MB; `None`
+/// without `/proc`.
 pub fn renderer_mb(driver: u32) -> Option<f64> {
     let processes: Vec<u32> = fs::read_dir("/proc")
         .ok()?
@@ -23,7 +22,7 @@ pub fn renderer_mb(driver: u32) -> Option<f64> {
     sizes.max().map(|kilobytes| kilobytes as f64 / 1000.0)
 }
 
-/// Whether a process was started by another, or by one that it started.
+/// Whether `process` is `from` or one of its descendants.
 fn descends(mut process: u32, from: u32) -> bool {
     for _ in 0..16 {
         if process == from {
@@ -44,7 +43,7 @@ fn private_kb(process: u32) -> Option<u32> {
     Some(field(&path, "Private_Clean:")? + field(&path, "Private_Dirty:")?)
 }
 
-/// The number behind a word at the beginning of a line.
+/// The number after `name` at the start of a line in a `/proc` file.
 fn field(path: impl AsRef<Path>, name: &str) -> Option<u32> {
     let text = fs::read_to_string(path).ok()?;
     let line = text.lines().find_map(|line| line.strip_prefix(name))?;

@@ -1,9 +1,9 @@
-//! Measures, and what they ought to be.
+//! Benchmarks and their performance goals.
 //!
-//! A measure is a row: a name, a number, its unit, and a goal. `make bench` prints all rows as a
-//! table and writes them to `target/bench.json`, so that two versions can be compared.
+//! A measurement has a name, a value, a unit and a goal. `make bench` prints them as a table and
+//! writes them to `target/bench.json`, so that two versions can be compared.
 //!
-//! A goal that is missed is said, and nothing fails; what fails is not being able to measure.
+//! A missed goal is reported but is not an error; being unable to measure is.
 
 #[cfg(unix)]
 mod age;
@@ -31,7 +31,7 @@ use serde::Serialize;
 use crate::binary::root;
 use crate::browser::CommandServer;
 
-/// What a value has to be.
+/// The bound that a measured value should meet.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Goal {
     AtLeast(f64),
@@ -46,7 +46,7 @@ impl Goal {
         }
     }
 
-    /// How far a value is from it.
+    /// The absolute distance of `value` from the bound.
     fn distance(self, value: f64) -> f64 {
         match self {
             Goal::AtLeast(limit) | Goal::Under(limit) => (value - limit).abs(),
@@ -63,7 +63,7 @@ impl fmt::Display for Goal {
     }
 }
 
-/// One measured number.
+/// One benchmark result with its goal.
 #[derive(Clone, Debug, Serialize)]
 pub struct Measure {
     name: String,
@@ -99,10 +99,10 @@ fn report(measures: &[Measure]) -> io::Result<()> {
     fs::write(root().join("target/bench.json"), json + "\n")
 }
 
-/// What can be measured alone, as `make bench PARTS="core groups"`.
+/// The benchmark parts that can be selected, as in `make bench PARTS="core groups"`.
 const PARTS: [&str; 7] = ["core", "age", "clients", "groups", "page", "worker", "studies"];
 
-/// Measures these parts, or everything, and prints the table. Only a table of everything is written
+/// Runs the given parts, or all if none is given, and prints the table. Only a full run is written
 /// to `target/bench.json`.
 pub async fn run(parts: &[String]) -> io::Result<()> {
     if let Some(part) = parts.iter().find(|part| !PARTS.contains(&part.as_str())) {
@@ -140,7 +140,7 @@ pub async fn run(parts: &[String]) -> io::Result<()> {
     }
 }
 
-/// The rows of the page, in a real browser; nothing where there is none.
+/// Appends the browser benchmarks to `measures`; `None` if no browser is available.
 async fn measure_page(measures: &mut Vec<Measure>) -> io::Result<Option<()>> {
     let server = CommandServer::start();
     measures.push(weight::measure(&server)?);

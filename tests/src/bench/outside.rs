@@ -1,5 +1,5 @@
-//! What one call of a real client costs in the core: what it sends is an external input, and the
-//! answer is its news. Sockets are not part of it.
+//! The cost in the core of one command from an external client, from input to reply, excluding
+//! sockets.
 
 use std::time::Instant;
 
@@ -11,13 +11,13 @@ use hashslot_core::world::{Level, Outside, Session, Setup};
 
 use super::{Goal, Measure, median};
 
-/// How many calls are made for one value.
+/// The number of commands per sample.
 const CALLS: usize = 200_000;
-/// The node to which the client speaks, which serves the key.
+/// The node that the client connects to, which owns the key.
 const NODE: u16 = 7002;
 const CONN: ConnId = ConnId(0);
 
-/// The rows of this file.
+/// Runs the external client benchmarks.
 pub fn measure() -> Vec<Measure> {
     let row = |name, level, at_once, goal| {
         let values = (0..5).map(|_| call_us(level, at_once)).collect();
@@ -31,7 +31,7 @@ pub fn measure() -> Vec<Measure> {
     ]
 }
 
-/// Microseconds for each call, half of them SET and half of them GET, so many in each read.
+/// The microseconds per command, half SET and half GET, with `at_once` commands in each read.
 fn call_us(level: Level, at_once: usize) -> f64 {
     let mut session = Session::with(Setup::default(), level, Budget::default());
     let to = Port::new(NODE).expect("a node has a port");

@@ -1,7 +1,8 @@
-//! How soon a first visit can read and act, in a real browser on a line of 10 Mbit/s.
+//! The time to first text and to first interaction on a first visit, in a real browser at 10
+//! Mbit/s.
 //!
-//! Each visit has a fresh profile, so nothing is cached or compiled. Times are the page's own, from
-//! the start of the navigation; a script checks once per frame.
+//! Each visit uses a fresh profile, so nothing is cached or compiled. Times are taken in the page
+//! from the start of navigation, by a script that checks once per frame.
 
 use serde_json::json;
 
@@ -12,7 +13,8 @@ const VISITS: usize = 5;
 const BYTES_PER_SECOND: u32 = 10_000_000 / 8;
 const ROUND_TRIP_MS: u32 = 40;
 
-/// Notes when the text shows, presses the first step as soon as it can, and notes its output.
+/// JavaScript that records when the text appears, clicks the first step as soon as possible, and
+/// records when its output appears.
 const WATCH: &str = "
     let textAt, isPressed;
     const watch = () => {
@@ -24,7 +26,7 @@ const WATCH: &str = "
     };
     requestAnimationFrame(watch);";
 
-/// The rows of this file; none where there is no browser.
+/// Runs the first-visit benchmarks; `None` if no browser is available.
 pub async fn measure(server: &CommandServer) -> Option<[Measure; 2]> {
     let (mut text, mut step) = (Vec::new(), Vec::new());
     for _ in 0..VISITS {

@@ -1,7 +1,7 @@
-//! How the page moves: frames while a run is played, steps that are clicked, and memory.
+//! Playback performance of the web app: frame times, stepping latency and memory.
 //!
-//! The runs are made by a twin without a browser and opened by a link at their beginning, so that
-//! nothing but the play is measured.
+//! The runs are computed natively and opened through a link at their start, so that only playback
+//! is measured.
 
 use std::env;
 
@@ -13,10 +13,10 @@ use super::memory;
 use super::{Goal, Measure};
 use crate::browser::{Browser, CommandServer, Page, Screen, Theme, Twin};
 
-/// The variable that asks for ten minutes by the clock on the wall.
+/// The environment variable that makes the ten-minute run play in real time.
 const TRUE_MINUTES: &str = "HASHSLOT_TEN_MINUTES";
 
-/// A run of so many nodes with writes and a failover in it, shown at its beginning.
+/// Runs `steps` on `cluster` and returns a link to the start of that run.
 fn run(cluster: &str, steps: &str) -> String {
     let source = format!(
         "---\nformat: 1\nredis: \"7.0\"\ntitle: Bench\nabout: A run.\nminutes: 1\n\
@@ -35,7 +35,7 @@ const FAILOVERS: &str = "$ workload 20/s\n$ run 5s\n$ kill 7001\n$ run 40s\n$ re
 const ONE_FAILOVER: &str = "$ workload 20/s\n$ run 5s\n$ kill 7001\n$ run 15s";
 const TEN_MINUTES: &str = "$ workload 20/s\n$ run 5s\n$ kill 7001\n$ run 595s";
 
-/// The rows of this file; none where there is no browser.
+/// Runs the playback benchmarks; `None` if no browser is available.
 pub async fn measure(server: &CommandServer) -> Option<Vec<Measure>> {
     let browser = Browser::start().await?;
     let mut measures = Vec::new();
@@ -85,11 +85,11 @@ async fn open(browser: &Browser, url: &str) -> Page {
 struct Frames {
     p95_ms: f64,
     per_second: f64,
-    /// How far the play came, in virtual seconds.
+    /// The playback position reached, in simulated seconds.
     played_s: f64,
 }
 
-/// Plays at a pace for so many seconds, over every stop.
+/// Plays at `pace` for `seconds`, resuming at every stop, and returns frame statistics.
 async fn frames(page: &Page, pace: &str, seconds: u32) -> Frames {
     let choose = "const list = document.querySelector('#pace');
         const found = [...list.options].findIndex((option) => option.text === 'PACE');
@@ -118,7 +118,7 @@ async fn frames(page: &Page, pace: &str, seconds: u32) -> Frames {
     Frames { p95_ms: times[times.len() * 95 / 100], per_second, played_s }
 }
 
-/// Plays, goes on whenever it stops at a decision, and notes how long each frame took.
+/// JavaScript that plays, resumes whenever playback stops, and records each frame's duration.
 const PLAY: &str = "
     window.frameTimes = null;
     const times = [];
@@ -143,8 +143,8 @@ const PLAY: &str = "
     requestAnimationFrame(frame);
     return true;";
 
-/// The longest task on the page's thread while one steps back and forth; a task under 50 ms is not
-/// told, and counts as none.
+/// The longest main-thread task in ms during 1,000 clicks on step and back. The browser does not
+/// report tasks under 50 ms, so they count as 0.
 async fn thousand_clicks(page: &Page) -> f64 {
     page.evaluate(CLICKS).await;
     let found = page.wait_for_value("return window.longTasks ?? null;").await;

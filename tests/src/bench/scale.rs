@@ -1,6 +1,6 @@
-//! How speed and memory grow with the cluster: six nodes to a thousand, and a million keys.
+//! How speed and memory scale, from six nodes to a thousand, and with a million keys.
 //!
-//! The largest comes first, since the peak of a process's memory never falls again.
+//! The largest cluster runs first, since a process's peak memory never decreases.
 
 use std::fs;
 use std::time::Instant;
@@ -11,8 +11,8 @@ use hashslot_core::world::{Level, Setup, Trace, World};
 
 use super::{Goal, Measure, median};
 
-/// A cluster of so many nodes, half of them masters, and how long its run is measured: for whole
-/// halves of node-timeout, since after each of them the same pings are due again.
+/// A cluster size (half of the nodes are masters) and its measured duration. The duration is a
+/// multiple of half the node timeout, the period of the pings.
 #[derive(Clone, Copy)]
 struct Size {
     nodes: u16,
@@ -28,7 +28,7 @@ const SIX: Size = size(6, 2_000, 6_000);
 const HUNDRED: Size = size(100, 2_000, 60);
 const HUNDRED_SLOW: Size = size(100, 15_000, 60);
 const THOUSAND: Size = size(1_000, 15_000, 15);
-/// The clusters of the table.
+/// The cluster sizes in the scaling table.
 const SIZES: [Size; 8] = [
     THOUSAND,
     size(500, 15_000, 15),
@@ -41,7 +41,7 @@ const SIZES: [Size; 8] = [
 ];
 const KEYS: u32 = 1_000_000;
 
-/// The rows of this file; the table of sizes is printed on the way.
+/// Runs the scaling benchmarks and prints the scaling table.
 pub fn measure() -> Vec<Measure> {
     let mut measures = Vec::new();
     let began = Instant::now();
@@ -79,17 +79,17 @@ fn form(size: Size) -> World {
     World::formed(setup)
 }
 
-/// What a run of one size costs.
+/// The speed and message cost of a run at one cluster size.
 struct Growth {
-    /// Times real time.
+    /// The speed as a multiple of real time.
     speed: f64,
-    /// Bus messages that were delivered, for each virtual second.
+    /// Bus messages delivered per simulated second.
     messages: f64,
-    /// Real time for each of them, ticks and all, in nanoseconds.
+    /// The wall-clock time per message in nanoseconds, including cron work.
     cost_ns: f64,
 }
 
-/// The median of three runs.
+/// Runs the world three times and returns the cost, using the median time.
 fn grow(world: &mut World, size: Size, level: Level) -> Growth {
     let mut times = Vec::new();
     let before = delivered(world);
@@ -104,7 +104,7 @@ fn grow(world: &mut World, size: Size, level: Level) -> Growth {
     Growth { speed: run_s / real_s, messages, cost_ns: real_s * 1e9 / (messages * run_s) }
 }
 
-/// How many bus messages all nodes say that they have received.
+/// The sum of `cluster_stats_messages_received` over all nodes.
 fn delivered(world: &mut World) -> f64 {
     let actors: Vec<ActorId> = world.servers().map(|(actor, _, _)| actor).collect();
     let received = actors.into_iter().map(|actor| {
@@ -118,8 +118,7 @@ fn delivered(world: &mut World) -> f64 {
     received.sum()
 }
 
-/// The most memory that this process ever held, in megabytes; nothing on a system that does not
-/// tell.
+/// The peak resident memory of this process in MB; `None` without `/proc`.
 fn peak_mb() -> Option<f64> {
     let status = fs::read_to_string("/proc/self/status").ok()?;
     let kilobytes = status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?;
@@ -127,7 +126,7 @@ fn peak_mb() -> Option<f64> {
     Some(kilobytes * 1024.0 / 1e6)
 }
 
-/// The cost of a message as the cluster grows.
+/// Prints the message rate and cost for each cluster size.
 fn print_growth() {
     println!(
         "{:>6} {:>13} {:>12} {:>15} {:>12}",
@@ -141,7 +140,7 @@ fn print_growth() {
     println!();
 }
 
-/// A checkpoint of six nodes with a million keys, and the first write after it.
+/// Measures a checkpoint of six nodes with a million keys, and the first write after it.
 fn million_keys() -> [Measure; 2] {
     let mut world = form(SIX);
     let mut trace = Trace::new(Level::Off);

@@ -1,4 +1,4 @@
-//! How fast the studies are: on the command line, and whether the page stays smooth beside them.
+//! The speed of studies in the CLI, and the frames that the web app drops while running them.
 
 use std::process::Command;
 use std::time::Instant;
@@ -13,7 +13,7 @@ use crate::browser::{
     Browser, FileServer, LONG_RUN, LOSING_RUN, Page, lesson_of, open_study, root,
 };
 
-/// The rows of this file; those of the page only where there is a browser.
+/// Runs the study benchmarks; the web app's only if a browser is available.
 pub async fn measure() -> io::Result<Vec<Measure>> {
     let file = root().join("target/losing-run.md");
     fs::write(&file, lesson_of(LOSING_RUN))?;
@@ -49,7 +49,7 @@ pub async fn measure() -> io::Result<Vec<Measure>> {
     Ok(measures)
 }
 
-/// With the time that the clusters take to form, but without these events.
+/// The exploration rate. The time includes cluster formation, but the event count does not.
 fn events_per_second() -> f64 {
     let began = Instant::now();
     let grounds = (1..=100).filter_map(|seed| Ground::new(&setup(seed)));
@@ -67,7 +67,7 @@ fn seconds(args: &[&str]) -> io::Result<f64> {
     }
 }
 
-/// How many of 60 frames a second are missing, until an expression is true in one of them.
+/// Counts the frames dropped at 60 fps until the JavaScript expression `until` is true.
 async fn dropped(name: &str, page: &Page, until: &str) -> Measure {
     let script = format!(
         "let last, dropped = 0;

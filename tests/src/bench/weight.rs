@@ -1,4 +1,4 @@
-//! The size of the whole page, compressed with brotli as the program serves it.
+//! The download size of the web app, brotli-compressed as the CLI serves it.
 
 use std::fs;
 use std::io::{self, Read, Write};
@@ -8,7 +8,7 @@ use std::path::Path;
 use super::{Goal, Measure};
 use crate::browser::{CommandServer, root};
 
-/// The sum of all files, with all lessons.
+/// The total size of all site files, including all lessons.
 pub fn measure(server: &CommandServer) -> io::Result<Measure> {
     let sizes =
         fs::read_dir(root().join("target/site"))?.map(|it| served(&server.url, &it?.path()));
@@ -16,7 +16,7 @@ pub fn measure(server: &CommandServer) -> io::Result<Measure> {
     Ok(Measure::new("the whole page, as served, brotli", kilobytes, "KB", Goal::Under(1500.0)))
 }
 
-/// How long the body of an answer is, to one who takes brotli.
+/// The body length of the response for `file` with `Accept-Encoding: br`.
 fn served(url: &str, file: &Path) -> io::Result<usize> {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
     let host = url.trim_start_matches("http://").trim_end_matches('/');

@@ -1,4 +1,4 @@
-//! How fast the core is in the browser: the same run as natively, in a worker, by its own clock.
+//! The speed of the core in the browser: the native benchmark's run, timed inside a web worker.
 
 use serde_json::Value;
 
@@ -6,7 +6,7 @@ use super::world::WORKLOAD;
 use super::{Goal, Measure};
 use crate::browser::{Browser, FileServer, Screen, Theme};
 
-/// A worker of the wasm file that times a run of ten minutes and a thousand seeks in it.
+/// A worker script that times a ten-minute run and a thousand seeks in it.
 const WORKER: &str = r#"
 import init, { Trial } from "./hashslot.js";
 
@@ -59,7 +59,7 @@ addEventListener("message", async ({ data: workload }) => {
 });
 "#;
 
-/// Starts the worker; its answer comes later, and is asked for by `ANSWER`.
+/// JavaScript that starts the worker. `ANSWER` polls for its result.
 fn start_script() -> String {
     format!(
         "const worker = new Worker('trial.js', {{ type: 'module' }});
@@ -72,7 +72,7 @@ fn start_script() -> String {
 const SECONDS_MAX: u32 = 600;
 const ANSWER: &str = "return window.trial ?? null;";
 
-/// The rows of this file; none where there is no browser.
+/// Runs the worker benchmarks; empty if no browser is available.
 pub async fn measure() -> Vec<Measure> {
     let Some(browser) = Browser::start().await else {
         return Vec::new();
@@ -82,7 +82,7 @@ pub async fn measure() -> Vec<Measure> {
     let page = browser.open(&url, Screen::DESKTOP, Theme::Light).await;
     page.find("#engine[data-ready=true]").await;
     page.evaluate(&start_script()).await;
-    // A thousand nodes take longer than one wait allows.
+    // A thousand nodes take longer than the timeout of a single wait.
     for _ in 0..SECONDS_MAX {
         if !page.evaluate(ANSWER).await.is_null() {
             break;

@@ -1,4 +1,4 @@
-//! How fast the core is natively: times real time, and the time of a seek.
+//! The native speed of the core: as a multiple of real time, and the latency of a seek.
 
 use std::time::Instant;
 
@@ -8,13 +8,13 @@ use hashslot_core::world::{Level, Session, Setup, Trace, World};
 
 use super::{Goal, Measure};
 
-/// The run that is measured: 3+3 nodes, node-timeout 2000 ms, ten minutes.
+/// The measured run: 3+3 nodes, node-timeout 2000 ms, ten minutes.
 const RUN: Span = Span::from_secs(600);
 const SEEKS: usize = 1_000;
-/// The workload of the rows that have one.
+/// The workload step of the benchmarks that use one.
 pub const WORKLOAD: &str = "$ workload 20/s";
 
-/// The rows of this file.
+/// Runs the native speed and seek benchmarks.
 pub fn measure() -> Vec<Measure> {
     let fast = Goal::AtLeast(5_000.0);
     let quick = Goal::Under(16.0);
@@ -36,7 +36,7 @@ fn step(text: &str) -> Step {
     text.parse().expect("a step of the benchmark is a step")
 }
 
-/// Virtual seconds per second, the median of five runs.
+/// Simulated seconds per wall-clock second, the median of five runs.
 fn speed(workload: Option<&str>) -> f64 {
     let mut speeds: Vec<f64> = (0..5).map(|_| speed_once(workload)).collect();
     speeds.sort_by(f64::total_cmp);

@@ -1,4 +1,4 @@
-//! Makes a picture of every scene, on every screen, in light and dark: `target/shots`.
+//! Takes a screenshot of every scene, on every screen and in both themes, into `target/shots`.
 //!
 //! ```text
 //! cargo run -p hashslot-tests --features tools --bin shots         all
@@ -40,7 +40,7 @@ async fn main() {
     }
 }
 
-/// A real client is told where to go, and the stage shows it.
+/// The name of the screenshot in which the stage shows the redirect of a real client.
 const SERVED: &str = "a-real-client-is-moved";
 
 async fn shoot_served(browser: &Browser, (screen, theme): (Screen, Theme), name: &str) {

@@ -1,8 +1,8 @@
-//! Holds a stage of real nodes until its standard input ends, or until it is ended itself.
+//! A test helper that runs real nodes until its stdin closes or it is killed.
 //!
-//! `stage TARGET [keep]`, where `TARGET` is `processes`, or `docker=IMAGE`. When all is up it says
-//! `ready`, and then for each node where it listens and, if it has one here, its process. The line
-//! `panic` makes it panic.
+//! Usage: `stage TARGET [keep]`, where `TARGET` is `processes` or `docker=IMAGE`. Once the nodes
+//! are up it prints `ready`, then each node's address and its PID (0 if it has no local process).
+//! The input line `panic` makes it panic.
 
 #[cfg(unix)]
 fn main() {
@@ -39,7 +39,7 @@ mod stage {
             options.afterwards = Afterwards::Leave;
         }
         let mut cluster = Cluster::on(&target, &Setup { masters: 2, ..empty() }, options)?;
-        // Where paths cannot be cut there is one trace less to be left.
+        // The cut creates firewall rules that must be cleaned up too; it may be unsupported here.
         if let Ok(line) = Line::parse("$ cut 7000 -> 7001") {
             cluster.perform(&line);
         }

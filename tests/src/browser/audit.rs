@@ -1,7 +1,7 @@
-//! An audit by axe-core, which knows the rules of WCAG that a machine can check.
+//! Accessibility audits with axe-core, which checks the automatable WCAG rules.
 //!
-//! `.ci/setup test` puts axe into `.tools`. It is handed to Chromium by the driver, past the page's
-//! Content-Security-Policy, which stays as strict as it is for everybody.
+//! `.ci/setup test` installs axe into `.tools`. It is injected through the driver, so the page's
+//! Content-Security-Policy stays as strict as in production.
 
 use std::fs;
 
@@ -13,8 +13,8 @@ use crate::report::skip;
 
 const FILE: &str = ".tools/axe/node_modules/axe-core/axe.min.js";
 
-/// Runs axe over what is shown now, and gives each breach that hurts: its rule, how much it hurts,
-/// and the elements.
+/// JavaScript that runs axe on the current page and returns each serious or critical violation: its
+/// rule, impact and elements.
 const RUN: &str = "
     const found = await axe.run(document, {
         runOnly: {
@@ -35,8 +35,8 @@ const RUN: &str = "
         }));";
 
 impl Page {
-    /// The serious and critical breaches of WCAG 2.2 AA in what is shown, each as it is told.
-    /// Whether it could be checked at all is said as for every other tool.
+    /// Describes each serious or critical WCAG 2.2 AA violation on the current page. Returns none
+    /// and reports a skip if axe is not installed.
     pub async fn audit(&self, screen_name: &str) -> Vec<String> {
         let Ok(axe) = fs::read_to_string(root().join(FILE)) else {
             skip("axe-core is not in .tools: .ci/setup test");

@@ -1,8 +1,7 @@
-//! A server whose page is of one build today and of another tomorrow, and that may be gone or not
-//! answer in between. It stays at its address, so that a browser finds again what it kept.
+//! A web server that can switch between builds of the web app, stop, or hang. It keeps its address,
+//! so that the browser's cache for the origin stays valid.
 //!
-//! Another build is the same site under another name: each file names its build, so the name is
-//! replaced in all of them.
+//! Another build is simulated by replacing the build name in every file of the site.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -18,7 +17,7 @@ use tokio::sync::oneshot;
 use super::site;
 use crate::ports;
 
-/// The files of a page, by name.
+/// The files of one build of the web app, by name.
 #[derive(Clone, Debug)]
 pub struct Build {
     name: String,
@@ -26,7 +25,7 @@ pub struct Build {
 }
 
 impl Build {
-    /// The page as it was built.
+    /// Loads the site that `make site` built.
     pub fn of_site() -> Build {
         let entries = fs::read_dir(site()).expect("the page is built");
         let files: BTreeMap<String, Vec<u8>> = entries
@@ -39,12 +38,12 @@ impl Build {
         Build { name: rest.chars().take_while(|&c| c != '"').collect(), files }
     }
 
-    /// What the page calls this build.
+    /// The build name in the page's `data-build` attribute.
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// The same page as another build, with a letter of a name.
+    /// Returns a copy whose build name is `letter` repeated.
     pub fn renamed(&self, letter: char) -> Build {
         let name = letter.to_string().repeat(self.name.len());
         let mut files = self.files.clone();
@@ -59,13 +58,13 @@ impl Build {
         Build { name, files }
     }
 
-    /// The same with another file, or with one more.
+    /// Adds or replaces a file.
     pub fn with(mut self, file: &str, text: &[u8]) -> Build {
         self.files.insert(file.to_owned(), text.to_vec());
         self
     }
 
-    /// The names of its files.
+    /// The names of the build's files.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         self.files.keys().map(String::as_str)
     }
@@ -86,7 +85,7 @@ fn type_of(name: &str) -> &'static str {
     }
 }
 
-/// A server of builds, at one address.
+/// An HTTP server for a `Build`, on a fixed port.
 pub struct BuildServer {
     pub url: String,
     port: u16,
@@ -101,7 +100,7 @@ impl BuildServer {
         server
     }
 
-    /// Is started again, with this build.
+    /// Restarts the server with this build.
     pub fn serve(&mut self, build: &Build) {
         self.stop();
         let listener = self.listen();
@@ -120,7 +119,7 @@ impl BuildServer {
             }
         });
         let (stop, stopped) = oneshot::channel();
-        // A runtime of its own takes all connections along when it ends, as a process does.
+        // A dedicated runtime closes all connections when it ends, as a process would.
         let thread = std::thread::spawn(move || {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
             runtime.expect("a runtime starts").block_on(async move {
@@ -136,7 +135,7 @@ impl BuildServer {
         self.running = Some((stop, thread));
     }
 
-    /// Ends, with all its connections.
+    /// Stops the server and closes all its connections.
     pub fn stop(&mut self) {
         if let Some((stop, thread)) = self.running.take() {
             stop.send(()).ok();
@@ -144,7 +143,7 @@ impl BuildServer {
         }
     }
 
-    /// Takes connections and says nothing, as long as what comes back is kept.
+    /// Accepts connections without responding, for as long as the returned listener lives.
     pub fn hang(&mut self) -> TcpListener {
         self.stop();
         self.listen()

@@ -1,4 +1,4 @@
-//! Chromium and its driver, as processes.
+//! The Chromium and chromedriver processes.
 //!
 //! Each `Browser` has its own driver, Chromium and profile, so tests can run in parallel. The flags
 //! turn off Chromium's background requests, and no host name but loopback resolves: a request that
@@ -19,23 +19,24 @@ use super::page::{Page, Screen, Theme};
 use crate::ports;
 use crate::user::is_root;
 
-/// A name of this machine that no browser takes for the machine itself: its pages are as insecure
-/// as those of any other on http.
+/// A hostname that resolves to loopback but that browsers do not treat as localhost, so its HTTP
+/// pages are not a secure context.
 pub const HOST: &str = "lab.test";
 
-/// What the browser lets pages keep.
+/// Whether pages may use browser storage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Storage {
     Open,
-    /// Nothing, as if all cookies were blocked.
+    /// No storage, as if all cookies were blocked.
     Blocked,
 }
 
 const FLAGS: [&str; 13] = [
     "--headless=new",
-    // The browser ends when this pipe closes, also if the driver can kill only its start script.
+    // The browser exits when this pipe closes, even if the driver can kill only its launcher
+    // script.
     "--remote-debugging-pipe",
-    // Who scrolls by keys waits for as many frames as it takes.
+    // Smooth scrolling would make keyboard scrolling take several frames.
     "--disable-smooth-scrolling",
     "--disable-gpu",
     "--disable-quic",
@@ -43,7 +44,7 @@ const FLAGS: [&str; 13] = [
     "--disable-background-networking",
     "--disable-component-update",
     "--disable-sync",
-    // Pages of the browser's own interface would take half of the time of a short test.
+    // Chromium's own UI pages would take half the time of a short test.
     "--disable-features=InitialWebUI,PreloadTopChromeWebUI,SpareRendererForSitePerProcess,\
      WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,WebUIOmniboxPopup,WebUIReloadButton",
     "--disable-extensions",
@@ -51,7 +52,7 @@ const FLAGS: [&str; 13] = [
     "--host-resolver-rules=MAP lab.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
 ];
 
-/// Chromium starts as root only without the sandbox that protects everybody else.
+/// Chromium starts as root only with its sandbox disabled.
 const FLAG_OF_ROOT: &str = "--no-sandbox";
 
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
@@ -63,12 +64,13 @@ pub struct Browser {
 }
 
 impl Browser {
-    /// Starts Chromium, or says why it cannot and gives `None`.
+    /// Starts Chromium. Returns `None` and reports a skip if it is not available.
     pub async fn start() -> Option<Browser> {
         Browser::start_with(Storage::Open).await
     }
 
-    /// The same, with more or less that pages can keep.
+    /// Starts Chromium with browser storage allowed or blocked. Returns `None` if it is not
+    /// available.
     pub async fn start_with(storage: Storage) -> Option<Browser> {
         let programs = missing::find_programs()?;
         let driver = Driver::start(&programs.chromedriver);
@@ -79,32 +81,32 @@ impl Browser {
         Some(Browser { session, driver })
     }
 
-    /// An empty page, from which another one is still to be opened.
+    /// Opens a blank page with this screen size and theme.
     pub async fn blank(&self, screen: Screen, theme: Theme) -> Page {
         Page::blank(self.session.clone(), screen, theme).await
     }
 
-    /// The process of the driver, whose descendants are Chromium's.
+    /// The PID of chromedriver, the ancestor of Chromium's processes.
     pub(crate) fn driver_id(&self) -> u32 {
         self.driver.process.id()
     }
 
-    /// Opens an address on a screen of this size and theme.
+    /// Opens a URL with this screen size and theme.
     pub async fn open(&self, url: &str, screen: Screen, theme: Theme) -> Page {
         Page::open(self.session.clone(), url, screen, theme).await
     }
 }
 
-/// The driver ends the session with everything else. The session's own way would wait for an
-/// answer on a connection whose runtime has stopped, for two minutes.
+/// Leaves the session for the driver to end. The session's own cleanup would block for two minutes
+/// on a connection whose runtime has stopped.
 impl Drop for Browser {
     fn drop(&mut self) {
-        // An error means that it was ended already.
+        // An error means that the session has ended already.
         let _ = self.session.clone().leak();
     }
 }
 
-/// A fresh profile needs no flag: the driver makes one, and deletes it at the end.
+/// Builds the session capabilities. The driver creates a fresh profile and deletes it at the end.
 fn capabilities(programs: &Programs, storage: Storage) -> ChromeCapabilities {
     let mut wanted = ChromeCapabilities::new();
     let said = "capabilities are plain JSON";
@@ -115,7 +117,7 @@ fn capabilities(programs: &Programs, storage: Storage) -> ChromeCapabilities {
         let settings = json!({ "profile.default_content_setting_values.cookies": 2 });
         wanted.add_experimental_option("prefs", settings).expect(said);
     }
-    // The shell has no preferences.
+    // The headless shell does not support preferences.
     let shell = programs.headless_shell.as_ref().filter(|_| storage == Storage::Open);
     wanted.set_binary(&shell.unwrap_or(&programs.chromium).to_string_lossy()).expect(said);
     wanted.set_browser_log_level(LoggingPrefsLogLevel::All).expect(said);
@@ -123,8 +125,8 @@ fn capabilities(programs: &Programs, storage: Storage) -> ChromeCapabilities {
     wanted
 }
 
-/// Chromium takes more of the processors than others get, if it may, as root does. But real servers
-/// run beside it, whose times are compared. So it may not.
+/// Builds a command that runs `program` without `CAP_SYS_NICE`. As root, Chromium would raise its
+/// priority and distort the timing of real servers that run next to it.
 fn modest(program: &Path) -> Command {
     const SETPRIV: &str = "/usr/bin/setpriv";
     if !is_root() || !Path::new(SETPRIV).exists() {
@@ -135,7 +137,7 @@ fn modest(program: &Path) -> Command {
     command
 }
 
-/// A chromedriver, ended when dropped.
+/// A chromedriver process, shut down on drop.
 struct Driver {
     process: Child,
     port: u16,
@@ -157,7 +159,7 @@ impl Driver {
         driver
     }
 
-    /// Asks the driver to end its Chromium, delete its profile, and end itself.
+    /// Tells the driver to stop Chromium, delete the profile, and exit.
     fn shut_down(&self) -> io::Result<()> {
         let mut stream = TcpStream::connect(("127.0.0.1", self.port))?;
         stream.set_read_timeout(Some(SHUTDOWN_TIMEOUT))?;
@@ -169,7 +171,7 @@ impl Driver {
 
 impl Drop for Driver {
     fn drop(&mut self) {
-        // If it does not listen, or is gone already, then ending it is all that is left.
+        // If the shutdown request fails, killing the process is the fallback.
         let _ = self.shut_down();
         let _ = self.process.kill();
         let _ = self.process.wait();

@@ -1,4 +1,4 @@
-//! Files that the page saves, as they arrive on the disk.
+//! File downloads from the web app.
 
 use std::fs;
 
@@ -8,7 +8,8 @@ use super::page::Page;
 use super::root;
 
 impl Page {
-    /// Clicks a button that saves a file of this name; its content. It stays in `target/downloads`.
+    /// Clicks a button that downloads `file` and returns its contents. The file stays in
+    /// `target/downloads`.
     pub async fn download(&self, button: &str, file: &str) -> Vec<u8> {
         let folder = root().join("target/downloads");
         let path = folder.join(file);

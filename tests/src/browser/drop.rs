@@ -1,7 +1,7 @@
-//! A file, dropped on the page.
+//! Simulated drag-and-drop of a file onto the page.
 //!
-//! A script cannot put a file into the hand of the mouse, so the events are made as Chromium would
-//! make them: `dragenter`, `dragover`, `drop`, each with the same file.
+//! A script cannot drag a real file, so the events are synthesized as Chromium would send them:
+//! `dragenter`, `dragover` and `drop`, each with the same file.
 
 use serde_json::{Value, json};
 
@@ -13,7 +13,7 @@ impl Page {
         self.drop_content(name, &json!(text)).await;
     }
 
-    /// Drops a file of any bytes.
+    /// Drops a binary file on the page.
     pub async fn drop_bytes(&self, name: &str, bytes: &[u8]) {
         self.drop_content(name, &json!({ "bytes": bytes })).await;
     }

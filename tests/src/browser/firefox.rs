@@ -33,7 +33,7 @@ struct Process {
 }
 
 impl Firefox {
-    /// Starts Firefox, or reports that it is missing and gives `None`.
+    /// Starts Firefox. Returns `None` and reports a skip if it is not installed.
     pub fn start() -> Option<Firefox> {
         let (port, closed) = (ports::take(1), ports::take(1));
         let profile = root().join(format!("target/firefox-{port}"));
@@ -63,7 +63,7 @@ impl Firefox {
         Some(firefox)
     }
 
-    /// Plays a built-in lesson, event by event; what is wrong with its pictures.
+    /// Plays a built-in lesson event by event and returns the rendering problems found.
     pub fn inspect_lesson(&mut self, url: &str, lesson: &str, screen: Screen) -> Vec<String> {
         self.call("WebDriver:Navigate", &json!({ "url": "about:blank" }));
         let frame = self.evaluate("return [outerWidth - innerWidth, outerHeight - innerHeight];");
@@ -123,7 +123,7 @@ fn until<T>(mut check: impl FnMut() -> Option<T>) -> T {
 
 impl Drop for Process {
     fn drop(&mut self) {
-        // Each fails only if there is nothing left to do.
+        // These fail only if the process or the profile is already gone.
         let _ = self.child.kill();
         let _ = self.child.wait();
         let _ = fs::remove_dir_all(&self.profile);

@@ -1,7 +1,8 @@
-//! What a hand does on the page: a finger taps and swipes, a mouse drags.
+//! Pointer input: taps, swipes and mouse drags.
 //!
-//! The gestures go through Chromium's own input, so that the page gets what a person's screen would
-//! send: touch events, then pointer events, then the click, each only if nothing lies above.
+//! Gestures go through Chromium's input pipeline, so the page gets the same events as from a real
+//! device: touch events, then pointer events, then the click, each only if the target is not
+//! covered.
 
 use std::time::Duration;
 
@@ -9,11 +10,11 @@ use serde_json::{Value, json};
 
 use super::page::{Page, Screen};
 
-/// How a person works the page.
+/// The input device with which a test operates the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Hand {
     Mouse,
-    /// Tab, arrows, space and Enter, and nothing else.
+    /// Tab, arrow keys, Space and Enter only.
     Keyboard,
     Touch,
 }
@@ -21,7 +22,7 @@ pub enum Hand {
 impl Hand {
     pub const ALL: [Hand; 3] = [Hand::Mouse, Hand::Keyboard, Hand::Touch];
 
-    /// The screen on which it is at home.
+    /// The typical screen for this input device.
     pub fn screen(self) -> Screen {
         match self {
             Hand::Mouse | Hand::Keyboard => Screen::DESKTOP,
@@ -30,26 +31,27 @@ impl Hand {
     }
 }
 
-/// A place on the screen, in CSS pixels.
+/// A position in the viewport, in CSS pixels.
 pub type Spot = (f64, f64);
 
 /// The smallest target that WCAG 2.2 AA allows (2.5.8), in CSS pixels.
 const TARGET_MIN: f64 = 24.0;
-/// How many stops a swipe or a drag makes on its way.
+/// The number of move events in a swipe or a drag.
 const STOPS: u32 = 8;
 const STOP: Duration = Duration::from_millis(16);
 
 impl Page {
-    /// Makes the screen one that is touched.
+    /// Enables touch emulation on a mobile screen of this size.
     pub async fn use_touch(&self, screen: Screen) {
         self.resize_as(screen, json!(true)).await;
         let wanted = json!({ "enabled": true, "maxTouchPoints": 1 });
         self.command("Emulation.setTouchEmulationEnabled", wanted).await;
     }
 
-    /// Taps the middle of what a selector names, once it is in view and nothing lies over it.
+    /// Scrolls an element into view and taps its center. Panics if it is covered or too small.
     pub async fn tap(&self, selector: &str) {
-        // If this machine is slow, a tap becomes a long press, which opens a menu.
+        // On a slow machine a tap can become a long press, which opens the context menu; retry
+        // then.
         let mut met = json!("contextmenu");
         while met == json!("contextmenu") {
             let spot = self.reach(selector).await;
@@ -60,7 +62,7 @@ impl Page {
         }
     }
 
-    /// Draws a finger over the screen.
+    /// Swipes from one position to another.
     pub async fn swipe(&self, from: Spot, to: Spot) {
         self.touch("touchStart", Some(from)).await;
         for spot in way(from, to) {
@@ -70,7 +72,7 @@ impl Page {
         self.touch("touchEnd", None).await;
     }
 
-    /// Presses the mouse's button at one place and lets it go at another.
+    /// Drags with the left mouse button from one position to another.
     pub async fn drag(&self, from: Spot, to: Spot) {
         self.mouse("mouseMoved", from, 0).await;
         self.mouse("mousePressed", from, 1).await;
@@ -81,14 +83,14 @@ impl Page {
         self.mouse("mouseReleased", to, 0).await;
     }
 
-    /// Clicks at a place, whatever is there.
+    /// Clicks at a position.
     pub async fn click_at(&self, spot: Spot) {
         self.mouse("mouseMoved", spot, 0).await;
         self.mouse("mousePressed", spot, 1).await;
         self.mouse("mouseReleased", spot, 0).await;
     }
 
-    /// Where something is: its left, top, width and height on the screen.
+    /// An element's bounding box: left, top, width and height.
     pub async fn box_of(&self, selector: &str) -> [f64; 4] {
         self.find(selector).await;
         let script = format!(
@@ -100,14 +102,14 @@ impl Page {
         [0, 1, 2, 3].map(|index| found[index].as_f64().expect("a box has four numbers"))
     }
 
-    /// The middle of something.
+    /// The center of an element.
     pub async fn middle_of(&self, selector: &str) -> Spot {
         let [left, top, width, height] = self.box_of(selector).await;
         (left + width / 2.0, top + height / 2.0)
     }
 
-    /// Scrolls something into view; where a finger meets it. It must be large enough, and what is
-    /// met there must be it, or within it.
+    /// Scrolls an element into view and returns its center. Panics if it is smaller than
+    /// `TARGET_MIN` or covered by another element.
     async fn reach(&self, selector: &str) -> Spot {
         self.find(selector).await;
         let script = format!("const wanted = document.querySelector({});{REACH}", json!(selector));
@@ -138,14 +140,15 @@ impl Page {
     }
 }
 
-/// What becomes of the next touch.
+/// JavaScript that records whether the next touch causes a `click` or a `contextmenu` event.
 const HEAR_TAP: &str = "
     window.tapped = new Promise((hear) => {
         const once = { capture: true, once: true };
         for (const kind of ['click', 'contextmenu']) addEventListener(kind, () => hear(kind), once);
     });";
 
-/// Where `wanted` is met. A label is part of its field: a tap on either does the same.
+/// JavaScript that hit-tests the center of `wanted`. A label counts as part of its field, since
+/// tapping either has the same effect.
 const REACH: &str = "
     if (!wanted) return null;
     wanted.scrollIntoView({ block: 'center', inline: 'nearest', behavior: 'instant' });
@@ -158,7 +161,7 @@ const REACH: &str = "
     const who = met ? `${met.tagName} ${met.id} ${met.getAttribute('class')}` : 'nothing';
     return { trouble: `at ${x}, ${y} there is ${who}` };";
 
-/// The stops on a straight way.
+/// The intermediate positions on a straight line.
 fn way(from: Spot, to: Spot) -> impl Iterator<Item = Spot> {
     (1..=STOPS).map(move |stop| {
         let part = f64::from(stop) / f64::from(STOPS);

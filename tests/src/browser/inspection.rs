@@ -1,5 +1,5 @@
-//! Inspects every picture of a lesson on a manual clock: `clock.js` and `inspect.js` in the page,
-//! and the comparison of what they saw with the lesson's run.
+//! Checks every rendered state of a lesson on a manual clock: `clock.js` and `inspect.js` run in
+//! the page, and their results are compared with the lesson's run.
 
 use serde_json::Value;
 
@@ -9,15 +9,16 @@ use super::twin::Twin;
 const CLOCK: &str = include_str!("clock.js");
 const INSPECT: &str = include_str!("inspect.js");
 
-/// A script that installs the manual clock and the inspection.
+/// JavaScript that installs the manual clock and the inspection.
 pub(super) fn install() -> String {
     format!("{CLOCK}\n{INSPECT}\nreturn true;")
 }
 
-/// A script that inspects some pictures; it gives the findings once the lesson is over.
+/// JavaScript that inspects the next rendered states. Returns the findings once the lesson is over,
+/// and null before.
 pub(super) const PLAY: &str = "return inspection.play(25);";
 
-/// What is wrong with the pictures of a built-in lesson, given the result of [`PLAY`].
+/// The rendering problems of a built-in lesson, given the result of [`PLAY`].
 pub(super) fn faults(lesson: &str, seen: &Value) -> Vec<String> {
     let list = |name: &str| seen[name].as_array().expect("the script gives two lists").iter();
     let mut faults: Vec<String> =
@@ -38,24 +39,24 @@ pub(super) fn faults(lesson: &str, seen: &Value) -> Vec<String> {
 }
 
 impl Page {
-    /// Stops the playback's clock, once the lesson waits for the learner.
+    /// Switches playback to a manual clock once the lesson is ready for input.
     pub async fn use_manual_clock(&self) {
         self.find("#primary").await;
         self.find("#stage .node").await;
         self.evaluate(&install()).await;
     }
 
-    /// Waits until the page waits only for the manual clock or the learner.
+    /// Waits until the page is idle, waiting only for the manual clock or for input.
     pub async fn settle(&self) {
         self.evaluate("return manualClock.settle();").await;
     }
 
-    /// Shows the next event of the playback.
+    /// Advances playback to the next event.
     pub async fn tick(&self) {
         self.evaluate("return manualClock.tick();").await;
     }
 
-    /// Plays the built-in lesson that is open, event by event; what is wrong with its pictures.
+    /// Plays the open built-in lesson event by event and returns the rendering problems found.
     pub async fn inspect_lesson(&self, lesson: &str) -> Vec<String> {
         self.use_manual_clock().await;
         loop {

@@ -1,14 +1,14 @@
-//! Working the page without a mouse, and seeing where one is.
+//! Keyboard navigation and focus visibility.
 //!
-//! Whenever a key has moved the focus, the element that has it must be on the screen, not covered,
-//! and marked by an outline or a shadow of its own, of its label, or (in a drawing) of a part of it
-//! (WCAG 2.2: 2.4.7 and 2.4.11).
+//! After a key moves the focus, the focused element must be on screen, not covered, and marked by
+//! an outline or a shadow on itself, on its label, or (in SVG) on one of its parts (WCAG 2.2: 2.4.7
+//! and 2.4.11).
 
 use serde_json::Value;
 
 use super::page::Page;
 
-/// Keys as WebDriver names them.
+/// WebDriver key codes.
 pub mod key {
     pub const TAB: &str = "\u{e004}";
     pub const ENTER: &str = "\u{e007}";
@@ -18,17 +18,18 @@ pub mod key {
     pub const DOWN: &str = "\u{e015}";
 }
 
-/// As many stops as a page may have between any two places.
+/// The maximum number of tab stops on a page.
 const STOPS_MAX: usize = 150;
 
 impl Page {
-    /// Goes to the next stop of the keyboard, and sees it.
+    /// Presses Tab and asserts that the focus is visible.
     pub async fn tab(&self) {
         self.press(key::TAB).await;
         self.assert_focus_is_seen().await;
     }
 
-    /// Goes to something by Tab alone, and sees every stop on the way.
+    /// Presses Tab until the element has the focus, asserting that the focus is visible at each
+    /// stop.
     pub async fn tab_to(&self, selector: &str) {
         for _ in 0..STOPS_MAX {
             if self.has_focus(selector).await {
@@ -39,14 +40,15 @@ impl Page {
         panic!("{selector} cannot be reached by Tab");
     }
 
-    /// Walks over all stops of the page: what they are, in order, and which of them are not seen.
+    /// Cycles through all tab stops. Returns their names in order, and a description of each one
+    /// whose focus is not visible.
     pub async fn tab_around(&self) -> (Vec<String>, Vec<String>) {
         self.evaluate("document.activeElement?.blur(); return true;").await;
         let (mut stops, mut unseen) = (Vec::new(), Vec::new());
         for _ in 0..STOPS_MAX {
             self.press(key::TAB).await;
             let focus = self.evaluate(FOCUS).await;
-            // The end of the page; the next stop is its first.
+            // The end of the page; the next Tab wraps to the first stop.
             let Some(name) = focus["name"].as_str() else { continue };
             if stops.first().is_some_and(|first| first == name) {
                 return (stops, unseen);
@@ -82,8 +84,8 @@ impl Page {
         }
     }
 
-    /// Scrolls by the keyboard until the focused element is on the screen: new text is shown from
-    /// its beginning, and the control that it leads to may lie below.
+    /// Presses Page Down until the focused element is visible. New text is shown from its start, so
+    /// the control after it may be below the fold.
     pub async fn scroll_to_focus(&self) {
         let script = format!("return {AT_REST}.then(() => {{ {FOCUS} }});");
         let mut focus = self.evaluate(&script).await;
@@ -97,18 +99,18 @@ impl Page {
         seen(&focus);
     }
 
-    /// Why what has the focus is not seen; nothing if it is.
+    /// The reason why the focused element is not visible; `None` if it is.
     pub async fn focus_trouble(&self) -> Option<String> {
         self.evaluate(FOCUS).await["trouble"].as_str().map(str::to_owned)
     }
 
-    /// The focus is somewhere, and a person sees where.
+    /// Asserts that an element has the focus and that the focus is visible.
     pub async fn assert_focus_is_seen(&self) {
         seen(&self.evaluate(FOCUS).await);
     }
 }
 
-/// Checks what [`FOCUS`] gave.
+/// Asserts that a result of [`FOCUS`] describes a visible focus.
 fn seen(focus: &Value) {
     assert!(!focus.is_null(), "the focus is nowhere");
     assert!(focus["trouble"].is_null(), "the focus is not seen: {focus}");
@@ -127,12 +129,12 @@ const AT_REST: &str = "new Promise((done) => {
 })";
 
 const OFF_SCREEN: &str = "it is not on the screen";
-/// Also what the edge of its own column cuts off.
+/// Also reported for an element that its column clips.
 const COVERED: &str = "something lies over it";
-/// As many screens as a piece of new text may fill.
+/// The maximum number of screens that one block of new text may fill.
 const PAGES_MAX: usize = 12;
 
-/// What has the focus, and why it is not seen, if it is not.
+/// JavaScript that returns the focused element's name and, if it is not visible, the reason.
 const FOCUS: &str = "
     const it = document.activeElement;
     if (!it || it === document.body || it === document.documentElement) return null;

@@ -1,4 +1,4 @@
-//! A lesson on a large stage: its nodes need seconds to form a cluster in the page.
+//! A lesson with a 300-node cluster, which takes seconds to form in the browser.
 
 pub const LARGE_NODES: usize = 300;
 pub const LARGE_TITLE: &str = "Three hundred nodes";

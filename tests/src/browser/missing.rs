@@ -1,19 +1,20 @@
-//! What a browser test needs, and what it says when that is not there.
+//! Finds the prerequisites of browser tests, and reports a skip if one is missing.
 
 use std::env;
 use std::path::PathBuf;
 
 use crate::report::skip;
 
-/// Where the two programs are.
+/// The paths of Chromium and chromedriver.
 pub struct Programs {
     pub chromium: PathBuf,
-    /// Chromium without its own interface, which needs half of the processor time.
+    /// Chromium without its UI, which needs half the CPU time.
     pub headless_shell: Option<PathBuf>,
     pub chromedriver: PathBuf,
 }
 
-/// The programs; or `None`, said plainly, when something is missing.
+/// Finds the programs on `PATH`. Returns `None` and reports a skip if one of them or the built site
+/// is missing.
 pub fn find_programs() -> Option<Programs> {
     let chromium = find("chromium");
     let chromedriver = find("chromedriver");

@@ -1,20 +1,20 @@
-//! Drives the lab in a real browser: Debian's Chromium, through its WebDriver.
+//! Drives the web app in a real browser: Debian's Chromium, through WebDriver.
 //!
 //! ```text
 //! test -> Browser -> chromedriver -> chromium -> CommandServer (the binary) or FileServer
 //! ```
 //!
-//! `served` is a cluster for real clients, and such a client; `builds` is a server whose page
-//! changes; `hand`, `keyboard` and `drop` are what a person does; `play` plays lessons with them,
-//! beside a `twin` without a browser that says what must be seen; `audit` asks axe;
-//! `inspection` checks every picture on a manual clock, also in `firefox`.
+//! `Page` has the actions and assertions, including pointer, keyboard and file-drop input and axe
+//! audits. `play_lesson` plays a lesson in step with a `Twin`, a native lab that gives the expected
+//! state. `Served` is a cluster for real clients, and `BuildServer` switches between builds.
+//! Rendering is inspected on a manual clock, also in `Firefox`.
 //!
-//! A test opens a `Page`, waits until something is on it, and ends with `assert_clean`: no error
-//! in the console, no request to anybody else. Nothing sleeps for a fixed time. Everything that
-//! is started is ended when its value is dropped, after a panic too.
+//! A test opens a `Page`, waits for conditions on it, and ends with `assert_clean`: no console
+//! errors and no third-party requests. Nothing sleeps for a fixed time. Every process is stopped on
+//! drop, also after a panic.
 //!
-//! Where Chromium, its driver or the page is missing, a test says so and passes; with CI=true it
-//! fails, for there nothing may be skipped.
+//! If Chromium, its driver or the built site is missing, a test reports a skip and passes; with
+//! CI=true it fails.
 
 mod audit;
 mod builds;
@@ -55,7 +55,7 @@ pub use servers::{CommandServer, FileServer};
 pub use study::{LONG_RUN, LOSING_RUN, lesson_of, open_study};
 pub use twin::Twin;
 
-/// Where `make site` writes the page.
+/// The folder to which `make site` writes the web app.
 pub fn site() -> PathBuf {
     root().join("target/site")
 }

@@ -1,4 +1,4 @@
-//! A page in the browser: the actions of a test, and the checks at its end.
+//! A browser page: the actions of a test and its final assertions.
 
 use std::fs;
 
@@ -8,7 +8,7 @@ use thirtyfour::prelude::*;
 
 use super::root;
 
-/// A size in CSS pixels.
+/// A viewport size in CSS pixels.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Screen {
     pub width: u32,
@@ -20,11 +20,11 @@ impl Screen {
     pub const LAPTOP: Screen = Screen { width: 1366, height: 650 };
     pub const TABLET: Screen = Screen { width: 1024, height: 768 };
     pub const PHONE: Screen = Screen { width: 390, height: 844 };
-    /// What a beamer shows.
+    /// A classroom projector.
     pub const HALL: Screen = Screen { width: 1920, height: 1080 };
 }
 
-/// What the person's system prefers.
+/// The emulated `prefers-color-scheme`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Theme {
     Light,
@@ -40,7 +40,7 @@ impl Theme {
     }
 }
 
-/// An open page.
+/// An open browser page.
 pub struct Page {
     session: WebDriver,
     url: String,
@@ -55,7 +55,7 @@ impl Page {
         page
     }
 
-    /// An empty page, from which another one is still to be opened.
+    /// Opens `about:blank` with this screen size and theme.
     pub(super) async fn blank(session: WebDriver, screen: Screen, theme: Theme) -> Page {
         let page = Page { session, url: "about:blank".to_owned(), is_crash_expected: false };
         page.resize(screen).await;
@@ -64,9 +64,9 @@ impl Page {
         page
     }
 
-    /// Has the system prefer a theme from now on.
+    /// Emulates the system's color scheme preference.
     pub async fn prefer(&self, theme: Theme) {
-        // What scrolls smoothly cannot be clicked at the same time.
+        // An element cannot be clicked during smooth scrolling.
         let media = json!([
             { "name": "prefers-color-scheme", "value": theme.name() },
             { "name": "prefers-reduced-motion", "value": "reduce" },
@@ -74,51 +74,51 @@ impl Page {
         self.command("Emulation.setEmulatedMedia", json!({ "features": media })).await;
     }
 
-    /// Goes to another address.
+    /// Navigates to a URL.
     pub async fn go(&self, url: &str) {
         self.session.goto(url).await.expect("the server answers");
     }
 
-    /// From now on, works within a frame of the page.
+    /// Switches to the iframe that `selector` matches.
     pub async fn enter_frame(&self, selector: &str) {
         let frame = self.find(selector).await;
         frame.enter_frame().await.expect("it is a frame");
     }
 
-    /// From now on, works in the top page again.
+    /// Switches back to the top-level page.
     pub async fn leave_frames(&self) {
         self.session.enter_default_frame().await.expect("the page is open");
     }
 
-    /// How many bytes the pages of this address may keep, besides `localStorage`.
+    /// Sets the origin's storage quota in bytes. It does not apply to `localStorage`.
     pub async fn limit_storage(&self, bytes: u32) {
         let wanted = json!({ "origin": origin(&self.url), "quotaSize": bytes });
         self.command("Storage.overrideQuotaForOrigin", wanted).await;
     }
 
-    /// Pastes what was copied, where the focus is.
+    /// Pastes the clipboard into the focused element.
     pub async fn paste(&self) {
         let press = json!({ "type": "keyDown", "modifiers": 2, "key": "v", "commands": ["paste"] });
         self.command("Input.dispatchKeyEvent", press).await;
     }
 
-    /// Shows the page as it is on paper.
+    /// Emulates print media.
     pub async fn print(&self) {
         self.command("Emulation.setEmulatedMedia", json!({ "media": "print" })).await;
         self.evaluate("dispatchEvent(new Event('beforeprint')); return true;").await;
     }
 
-    /// Loads the page once more.
+    /// Reloads the page.
     pub async fn reload(&self) {
         self.session.refresh().await.expect("somebody answers, if only the page's own worker");
     }
 
-    /// Shows the page on a screen of another size.
+    /// Sets the viewport size.
     pub async fn resize(&self, screen: Screen) {
         self.resize_as(screen, json!(false)).await;
     }
 
-    /// The same; `mobile` is whether it is a phone's browser, as far as Chromium can play one.
+    /// Sets the viewport size; `mobile` enables Chromium's mobile emulation.
     pub(super) async fn resize_as(&self, screen: Screen, mobile: Value) {
         let Screen { width, height } = screen;
         let wanted = json!({
@@ -127,7 +127,7 @@ impl Page {
         self.command("Emulation.setDeviceMetricsOverride", wanted).await;
     }
 
-    /// The element that a CSS selector names, as soon as there is one.
+    /// Waits for the element that a CSS selector matches.
     pub async fn find(&self, selector: &str) -> WebElement {
         self.poll(async || match self.session.find(By::Css(selector)).await {
             Ok(element) => Ok(element),
@@ -140,13 +140,12 @@ impl Page {
         self.touch_element(selector, async |element| element.click().await).await;
     }
 
-    /// Types into a field.
+    /// Types text into an element.
     pub async fn enter(&self, selector: &str, text: &str) {
         self.touch_element(selector, async |element| element.send_keys(text).await).await;
     }
 
-    /// Does something with an element. One that the page has drawn anew since it was found is found
-    /// again.
+    /// Applies an action to an element, looking it up again if the reference has gone stale.
     async fn touch_element(
         &self,
         selector: &str,
@@ -161,19 +160,19 @@ impl Page {
         .await;
     }
 
-    /// Presses a key, such as `.`, where the focus is.
+    /// Presses a key, such as `.`, on the focused element.
     pub async fn press(&self, key: &str) {
         let keys = self.session.action_chain().send_keys(key);
         keys.perform().await.unwrap_or_else(|error| panic!("{key} cannot be pressed: {error}"));
     }
 
-    /// What a script gives; `script` is the body of a function.
+    /// Runs `script` as the body of a JavaScript function and returns its result.
     pub async fn evaluate(&self, script: &str) -> Value {
         let answer = self.session.execute(script, Vec::new()).await;
         answer.unwrap_or_else(|error| panic!("{script}: {error}")).json().clone()
     }
 
-    /// Waits until the page has stopped to change: two looks in a row see the same.
+    /// Waits until two consecutive samples of the document are equal, for at most 20 samples.
     pub async fn still(&self) {
         let look = "return new Promise((found) => setTimeout(() => found(
             document.body.innerHTML.length + document.body.textContent), 120));";
@@ -187,12 +186,12 @@ impl Page {
         }
     }
 
-    /// Writes a picture of the page to `target/screenshots`.
+    /// Saves a screenshot to `target/screenshots`.
     pub async fn screenshot(&self, name: &str) {
         self.picture("target/screenshots", name).await;
     }
 
-    /// Writes a picture of the page to a folder of the repository.
+    /// Saves a screenshot to `folder`, relative to the repository root.
     pub async fn picture(&self, folder: &str, name: &str) {
         let folder = root().join(folder);
         fs::create_dir_all(&folder).expect("target can be written");
@@ -200,13 +199,14 @@ impl Page {
         fs::write(folder.join(format!("{name}.png")), picture).expect("target can be written");
     }
 
-    /// Nothing is wider than the screen.
+    /// Asserts that the page does not overflow horizontally.
     pub async fn assert_fits(&self) {
         let script = "const e = document.scrollingElement; return e.scrollWidth - e.clientWidth";
         assert_eq!(self.evaluate(script).await, json!(0), "pixels beyond the screen's edge");
     }
 
-    /// The console has no warning and no error, and nothing was asked of anybody else.
+    /// Asserts that the console has no warnings or errors and that no request went to another
+    /// origin.
     pub async fn assert_clean(&self) {
         let log = self.session.browser_log().await.expect("the log is switched on");
         let bad: Vec<String> = log
@@ -225,7 +225,7 @@ impl Page {
         assert!(strangers.is_empty(), "the page asked others: {strangers:#?}");
     }
 
-    /// The addresses that were requested since the last look.
+    /// The URLs requested since the last call.
     async fn requested(&self) -> Vec<String> {
         let log = self.session.get_log("performance").await.expect("the log is switched on");
         log.iter()
@@ -237,14 +237,14 @@ impl Page {
             .collect()
     }
 
-    /// Asks Chromium itself; see the Chrome DevTools Protocol.
+    /// Sends a Chrome DevTools Protocol command.
     pub async fn command(&self, name: &str, params: Value) -> Value {
         let sent = self.session.cdp().send_raw(name, params).await;
         sent.unwrap_or_else(|error| panic!("Chromium knows {name}: {error}"))
     }
 }
 
-/// Scheme, host and port of an address.
+/// The scheme, host and port of a URL.
 fn origin(url: &str) -> &str {
     let host = url.find("://").map_or(0, |at| at + 3);
     let end = url[host..].find('/').map_or(url.len(), |at| host + at);

@@ -1,9 +1,9 @@
-//! Plays a lesson in the browser, from its first word to its last, with any hand.
+//! Plays a lesson in the browser from start to end, with any input device.
 //!
-//! A twin without a browser plays beside it and says what the lesson waits for; the page must offer
-//! just that, in the block where it belongs. Wrong answers are given where there is a counter-run
-//! to be seen. At the end all pictures that the stage has shown are compared with the twin: nothing
-//! was marked failed before a node believed it.
+//! A native `Twin` runs in step and gives the next expected action, which the page must offer in
+//! the right block. Wrong answers are chosen where they have a counter-run. At the end every frame
+//! that the stage showed is compared with the twin: no node may be marked as failing before another
+//! node's view says so.
 
 use hashslot_core::lab::Ask;
 use hashslot_core::lesson::{Block, Predict, Quiz, RunnerAsk};
@@ -14,7 +14,7 @@ use super::keyboard::key;
 use super::page::Page;
 use super::twin::{self, Twin};
 
-/// Plays a shipped lesson that was opened by its address.
+/// Plays the built-in lesson that is open in `page` to its end.
 pub async fn play_lesson(page: &Page, lesson: &str, hand: Hand) {
     let twin = Twin::of_lesson(lesson);
     let mut player = Player { page, hand, twin, questions: 0 };
@@ -93,7 +93,8 @@ impl Player<'_> {
         }
     }
 
-    /// The end is said, what was shown was true, and nothing went wrong on the way.
+    /// Asserts that the end is shown, that the recorded frames match the twin, and that the console
+    /// is clean.
     async fn finish(mut self) {
         let page = self.page;
         page.find("#the-end").await;
@@ -124,7 +125,8 @@ impl Player<'_> {
         }
     }
 
-    /// An answer with a counter-run, if there is one; by keyboard, one without.
+    /// Picks a prediction option: one with a counter-run if there is one, or with the keyboard one
+    /// without.
     fn option_of(&mut self, block: usize) -> usize {
         self.questions += 1;
         let options = &self.predict(block).options;
@@ -135,7 +137,7 @@ impl Player<'_> {
         options.iter().position(wanted).unwrap_or(self.questions % options.len())
     }
 
-    /// The right answers; by keyboard, the first wrong one.
+    /// Picks quiz options: the right ones, or with the keyboard the first wrong one.
     fn options_of(&self, block: usize) -> Vec<usize> {
         let options = &self.quiz(block).options;
         let is_wanted = |&index: &usize| options[index].is_right != (self.hand == Hand::Keyboard);
@@ -143,7 +145,7 @@ impl Player<'_> {
         (0..options.len()).filter(is_wanted).take(most).collect()
     }
 
-    /// Marks options of a question, and commits to them.
+    /// Selects options of a question and submits them.
     async fn choose(&mut self, block: usize, options: &[usize]) {
         let page = self.page;
         let card = format!("[data-block='{block}'] form.card");
@@ -162,7 +164,8 @@ impl Player<'_> {
         page.find(&format!("{card} .verdict")).await;
     }
 
-    /// The first option has the focus: arrows move among circles, Tab among boxes.
+    /// Selects options with the keyboard, starting from the focused first one: arrows move between
+    /// radio buttons, Tab between checkboxes.
     async fn choose_by_keys(&self, card: &str, options: &[usize]) {
         let page = self.page;
         let first = format!("{card} #primary");
@@ -186,12 +189,12 @@ impl Player<'_> {
         page.press(key::ENTER).await;
     }
 
-    /// Presses a control with this hand.
+    /// Activates a control with the player's input device.
     async fn press(&mut self, selector: &str) {
         self.press_when("return true;", selector).await;
     }
 
-    /// The same, once a script returns `true`.
+    /// Waits until the JavaScript `condition` returns `true`, then activates a control.
     async fn press_when(&mut self, condition: &str, selector: &str) {
         let page = self.page;
         if self.hand == Hand::Keyboard {
@@ -205,7 +208,7 @@ impl Player<'_> {
         }
     }
 
-    /// Presses again to skip the playback, unless its first event was its last.
+    /// Skips the playback, unless it has already ended.
     async fn skip_playback(&mut self) {
         let is_playing =
             "return manualClock.settle().then(() => !!document.querySelector('#primary.skip'));";

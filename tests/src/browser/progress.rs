@@ -8,8 +8,8 @@ use super::twin::Twin;
 use crate::wait::TIMEOUT;
 
 impl Page {
-    /// Waits until the stored progress is the place where the lesson waits for this step, and
-    /// returns it. `lesson` is the lesson's key, or its beginning.
+    /// Waits until the stored progress is at the point where the lesson waits for `step`, and
+    /// returns it. `lesson` is the lesson's key or a prefix of it.
     pub async fn progress_at(&self, lesson: &str, step: &str) -> String {
         let read = format!(
             "return Object.entries(localStorage).find(([key]) => key.includes({}))?.[1];",

@@ -1,7 +1,7 @@
-//! Everything that the stage has shown: who was marked PFAIL or FAIL by whom, at which moment.
+//! Records the PFAIL and FAIL marks that the stage shows, with their times.
 //!
-//! The recorder looks once per frame after the page has changed, so that no picture that a person
-//! could have seen is missed. A twin without a browser then says whether it was true.
+//! The recorder samples once per animation frame after any DOM change, so it misses nothing that a
+//! user could have seen. A native `Twin` then verifies the samples.
 
 use std::collections::BTreeSet;
 
@@ -9,10 +9,10 @@ use serde_json::Value;
 
 use super::page::Page;
 
-/// A mark on the stage: of whom, by whom, and what.
+/// A failure mark on the stage: the marked node's port, the observer's port, and the flag.
 pub type Mark = (u16, u16, String);
 
-/// What was to be seen at one moment.
+/// The failure marks shown at one time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Picture {
     /// Microseconds since the cluster was formed.
@@ -42,12 +42,12 @@ const START: &str = "
     return true;";
 
 impl Page {
-    /// Begins to record.
+    /// Starts recording the stage.
     pub(super) async fn record(&self) {
         self.evaluate(START).await;
     }
 
-    /// All that was seen since, without what was seen twice.
+    /// The distinct frames recorded so far.
     pub(super) async fn pictures(&self) -> Vec<Picture> {
         let seen = self.evaluate("return [...window.pictures.values()];").await;
         let pictures: BTreeSet<Picture> = seen.as_array().into_iter().flatten().map(read).collect();

@@ -1,4 +1,4 @@
-//! Scenes: what pictures are made of, and what audits look at. Each opens at its moment by a link.
+//! Predefined UI states for screenshots and accessibility audits. Each is opened through a link.
 
 use hashslot_core::lab::Ask;
 use hashslot_core::lesson::RunnerAsk;
@@ -7,25 +7,25 @@ use super::page::{Page, Screen, Theme};
 use super::twin::Twin;
 use super::{Browser, key};
 
-/// Something to be seen on the page.
+/// A named UI state: a link, and the actions to perform after opening it.
 pub struct Scene {
     pub name: &'static str,
-    /// What stands behind the `#` of the address.
+    /// Builds the URL fragment.
     address: fn() -> String,
     acts: &'static [Act],
-    /// Whether it is for a room, and not for a desk.
+    /// Whether the scene is in presentation mode, for a projector.
     pub is_for_hall: bool,
 }
 
-/// What is done before one looks.
+/// An action that sets up a scene.
 enum Act {
     Key(&'static str),
     Click(&'static str),
-    /// Waits until it is there.
+    /// Waits for an element.
     See(&'static str),
-    /// Brings it into view.
+    /// Scrolls an element into view.
     Show(&'static str),
-    /// Drops a lesson with mistakes.
+    /// Drops a lesson file that has errors.
     DropBroken,
 }
 
@@ -33,7 +33,7 @@ use Act::{Click, DropBroken, Key, See, Show};
 
 const LESSON: &str = "a-master-dies";
 
-/// All of them.
+/// All scenes.
 pub const SCENES: &[Scene] = &[
     scene("newcomer", || "lesson=first-five-minutes".to_owned(), &[See("#primary")]),
     scene("without-a-cluster", || "lesson=locks".to_owned(), &[See("#primary")]),
@@ -74,13 +74,13 @@ const fn scene(name: &'static str, address: fn() -> String, acts: &'static [Act]
     Scene { name, address, acts, is_for_hall: false }
 }
 
-/// A lesson in which every kind of mistake is.
+/// A lesson with several kinds of errors.
 const BROKEN: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: Mine\nabout: Mistakes.\nminutes: 1\n\
     misconception: \"None.\"\ncluster: { masters: 3, replica: 1 }\n---\n\n# Mine\n\n\
     ```lab\n$ kil 7001\n$ run 5\n```\n";
 
 impl Scene {
-    /// Opens the page at this scene, and does what leads there.
+    /// Opens the scene's link and performs its actions.
     pub async fn open(&self, browser: &Browser, url: &str, screen: Screen, theme: Theme) -> Page {
         let address = format!("{url}#{}", (self.address)());
         let page = browser.open(&address, screen, theme).await;
@@ -105,7 +105,7 @@ impl Scene {
     }
 }
 
-/// "A master dies", played beyond a moment, at which it is shown.
+/// A link to "A master dies" at the first timeline mark whose text contains `moment`.
 fn at(moment: &str) -> String {
     let mut twin = Twin::of_lesson(LESSON);
     twin.play_until(|shown| shown.marks.iter().any(|mark| mark.text.contains(moment)));
@@ -113,7 +113,7 @@ fn at(moment: &str) -> String {
     twin.link()
 }
 
-/// The same, with runs of the learner's own beside it.
+/// A link to "A master dies" after the failover, with two user branches.
 fn own_runs() -> String {
     let mut twin = Twin::of_lesson(LESSON);
     let is_over = "7004 is now master";
@@ -128,7 +128,7 @@ fn own_runs() -> String {
     twin.link()
 }
 
-/// At the first question, and after that.
+/// A link to the first prediction, after the requests `asks`.
 fn prediction(asks: &[Ask]) -> String {
     let mut twin = Twin::of_lesson(LESSON);
     twin.play_until(|shown| matches!(shown.lesson.ask, RunnerAsk::Predict { .. }));
@@ -152,13 +152,13 @@ fn ending() -> String {
     twin.link()
 }
 
-/// A wrong answer, and the run in which it would have been right.
+/// A link to a wrong answer and its counter-run.
 fn counter_run() -> String {
     prediction(&[Ask::Choose { option: 2 }, Ask::WhatIf { option: 2 }])
 }
 
 impl Page {
-    /// Closes what lies over the page.
+    /// Presses Escape to close any overlay.
     pub async fn escape(&self) {
         self.press(key::ESCAPE).await;
     }

@@ -1,5 +1,5 @@
-//! A cluster that is served to real clients, and such a client: a plain socket that speaks inline
-//! commands, so that what it is told is what the wire says.
+//! A served cluster for browser tests, and a minimal client that sends inline commands and reads
+//! raw reply lines.
 
 use std::fs;
 use std::io::{self, BufRead, BufReader, Write};
@@ -11,30 +11,30 @@ use std::time::{Duration, Instant};
 use crate::wait::TIMEOUT;
 use crate::{binary, ports};
 
-/// How long one waits for an answer that must not come.
+/// How long to wait when no reply is expected.
 pub const GLANCE: Duration = Duration::from_millis(600);
 
-/// `hashslot serve --redis` on free ports, ended when dropped.
+/// `hashslot serve --redis` on free ports, killed on drop.
 pub struct Served {
     process: Option<Child>,
-    /// Where the page is.
+    /// The URL of the web app.
     pub url: String,
-    /// The port of the first node; the others follow it.
+    /// The port of the first node; the others are consecutive.
     pub first_port: u16,
     page_port: u16,
     options: Vec<String>,
 }
 
 impl Served {
-    /// How many nodes there are.
+    /// The number of nodes.
     const NODES: u16 = 6;
 
-    /// Three masters with a replica each, and whatever else the options say.
+    /// Starts three masters with one replica each; `options` are extra CLI arguments.
     pub fn start(options: &[&str]) -> Served {
         Served::at(ports::take(Served::NODES), options)
     }
 
-    /// The same on these ports.
+    /// Starts the cluster with its nodes at `first_port` and up.
     pub fn at(first_port: u16, options: &[&str]) -> Served {
         let mut served = Served {
             process: None,
@@ -47,7 +47,7 @@ impl Served {
         served
     }
 
-    /// Starts it where it was before; it is another cluster.
+    /// Starts a new cluster on the same ports.
     pub fn start_again(&mut self) {
         let ports = [self.page_port.to_string(), self.first_port.to_string()];
         let mut process = Command::new(binary())
@@ -63,22 +63,22 @@ impl Served {
             line.split_whitespace().find(|word| word.starts_with("http://")).map(str::to_owned)
         });
         self.url = url.expect("it says where the page is");
-        // Whoever does not read what is said further stops who says it.
+        // Drain stdout so that the server never blocks on it.
         std::thread::spawn(move || lines.count());
         self.process = Some(process);
         drop(Caller::to(self.first_port));
     }
 
-    /// Ends it at once.
+    /// Kills the server.
     pub fn kill(&mut self) {
         if let Some(mut process) = self.process.take() {
-            // It may be gone already.
+            // The process may have exited already.
             process.kill().ok();
             process.wait().ok();
         }
     }
 
-    /// Ends it as Ctrl-C does, and waits until it is gone.
+    /// Sends SIGINT and waits for a successful exit.
     pub fn interrupt(&mut self) {
         let Some(mut process) = self.process.take() else { return };
         let id = process.id().to_string();
@@ -88,7 +88,7 @@ impl Served {
         assert!(status.success(), "Ctrl-C is a way to end it: {status}");
     }
 
-    /// The port of a node, by its number.
+    /// The port of the node with this index.
     pub fn port(&self, number: u16) -> u16 {
         self.first_port + number
     }
@@ -100,11 +100,11 @@ impl Drop for Served {
     }
 }
 
-/// A real client.
+/// A blocking TCP client that sends inline commands.
 pub struct Caller(BufReader<TcpStream>);
 
 impl Caller {
-    /// Connects, as soon as somebody listens.
+    /// Connects, retrying until the port accepts.
     pub fn to(port: u16) -> Caller {
         let deadline = Instant::now() + TIMEOUT;
         loop {
@@ -116,7 +116,7 @@ impl Caller {
         }
     }
 
-    /// Asks, and waits for the first line of the answer.
+    /// Sends an inline command and returns the first line of the reply.
     pub fn ask(&mut self, line: &str) -> io::Result<String> {
         self.send(line)?;
         self.hear(TIMEOUT)
@@ -126,7 +126,7 @@ impl Caller {
         self.0.get_mut().write_all(format!("{line}\r\n").as_bytes())
     }
 
-    /// The next line that is heard within a time; an error if there is none.
+    /// Reads the next line. Fails on EOF, or if none arrives `within` the timeout.
     pub fn hear(&mut self, within: Duration) -> io::Result<String> {
         self.0.get_ref().set_read_timeout(Some(within))?;
         let mut line = String::new();
@@ -137,7 +137,7 @@ impl Caller {
     }
 }
 
-/// A file that a server records to, removed when dropped.
+/// A temporary file for `--record`, removed on drop.
 pub struct Record(PathBuf);
 
 impl Record {
@@ -157,7 +157,7 @@ impl Record {
 
 impl Drop for Record {
     fn drop(&mut self) {
-        // Where nothing was recorded there is nothing to remove.
+        // The file does not exist if nothing was recorded.
         fs::remove_file(&self.0).ok();
     }
 }

@@ -1,4 +1,4 @@
-//! The two ways in which people get the page: from the binary, and from any file server.
+//! The two ways to serve the web app: from the CLI, and from a static file server.
 
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Stdio};
@@ -11,14 +11,14 @@ use tower_http::services::ServeDir;
 use super::site;
 use crate::binary;
 
-/// `hashslot serve` on a free port, ended when dropped.
+/// `hashslot serve` on a free port, killed on drop.
 pub struct CommandServer {
     process: Child,
     pub url: String,
 }
 
 impl CommandServer {
-    /// The address that opens a built-in lesson.
+    /// The URL that opens a built-in lesson.
     pub fn lesson(&self, id: &str) -> String {
         format!("{}#lesson={id}", self.url)
     }
@@ -27,7 +27,7 @@ impl CommandServer {
         CommandServer::start_with(&[])
     }
 
-    /// The same with more arguments.
+    /// Starts `hashslot serve` with extra arguments.
     pub fn start_with(more: &[&str]) -> CommandServer {
         let mut process = Command::new(binary())
             .args(["serve", "--no-open", "--port", "0"])
@@ -49,19 +49,19 @@ impl CommandServer {
 
 impl Drop for CommandServer {
     fn drop(&mut self) {
-        // It may be gone already.
+        // The process may have exited already.
         let _ = self.process.kill();
         let _ = self.process.wait();
     }
 }
 
-/// A server that only knows files, with the page under a sub-path; it ends with the test.
+/// A static file server with the web app under a sub-path. It runs until the test's runtime ends.
 pub struct FileServer {
     pub url: String,
 }
 
 impl FileServer {
-    /// The address that opens a built-in lesson.
+    /// The URL that opens a built-in lesson.
     pub fn lesson(&self, id: &str) -> String {
         format!("{}#lesson={id}", self.url)
     }
@@ -72,20 +72,20 @@ impl FileServer {
         Self::listen(Router::new()).await
     }
 
-    /// The same, but one script of the site is another: what if it were broken?
+    /// Starts the server with the script `name` replaced or added.
     pub async fn start_with(name: &str, script: &'static str) -> FileServer {
         let answer = move || async move { ([(CONTENT_TYPE, "text/javascript")], script) };
         let path = format!("{}/{name}", Self::PATH);
         Self::listen(Router::new().route(&path, get(answer))).await
     }
 
-    /// The same, but the request for one file stays pending.
+    /// Starts the server so that requests for the file `name` never complete.
     pub async fn start_without_answer_to(name: &str) -> FileServer {
         let path = format!("{}/{name}", Self::PATH);
         Self::listen(Router::new().route(&path, get(std::future::pending::<()>))).await
     }
 
-    /// Serves the site behind what the routes already answer.
+    /// Serves the site; `routes` take precedence.
     async fn listen(routes: Router) -> FileServer {
         let listener = tokio::net::TcpListener::bind(("127.0.0.1", 0))
             .await

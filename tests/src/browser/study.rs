@@ -1,8 +1,8 @@
-//! Runs to be studied, and the way to the sheet Study.
+//! Sample runs for studies, and a helper that opens the Study dialog.
 
 use super::{Browser, FileServer, Page, Screen, Theme, Twin};
 
-/// Thirty seconds, at the end of which writes are lost.
+/// The steps of a thirty-second run that ends with lost writes.
 pub const LOSING_RUN: &str = "$ workload 20/s keys 50
 > SET hello world
 OK
@@ -10,10 +10,10 @@ $ run 25s
 $ partition 7001 | 7000 7002 7003 7004 7005
 $ run 5s";
 
-/// More than 100,000 events.
+/// The steps of a run with more than 100,000 events.
 pub const LONG_RUN: &str = "$ workload 500/s\n$ run 40s";
 
-/// A lesson of these steps.
+/// Returns the source of a lesson that runs `steps`.
 pub fn lesson_of(steps: &str) -> String {
     format!(
         "---\nformat: 1\nredis: \"7.0\"\ntitle: A run\nabout: Steps.\nminutes: 1\n\
@@ -22,7 +22,7 @@ pub fn lesson_of(steps: &str) -> String {
     )
 }
 
-/// A page on which these steps were played, with a tab of the sheet open.
+/// Opens the web app at the end of a run of `steps`, with the Study dialog on `tab`.
 pub async fn open_study(browser: &Browser, server: &FileServer, steps: &str, tab: &str) -> Page {
     let mut twin = Twin::of_text(&lesson_of(steps));
     let end = twin.play().present;

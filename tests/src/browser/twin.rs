@@ -1,8 +1,8 @@
-//! The same lab without a browser: what the page must show, and labs to begin from.
+//! A native lab that mirrors the one in the browser.
 //!
-//! A lab is deterministic, so a twin that is asked the same as the page's worker knows what the
-//! page ought to say. It also makes links: a test that needs a cluster after its failover opens a
-//! link to it, instead of playing there.
+//! A lab is deterministic, so a twin that receives the same requests as the page's worker gives the
+//! state that the page must show. It also creates links, so that a test can open a cluster after
+//! its failover without playing up to there.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use super::recorder::{Mark, Picture};
 
-/// A lab in which a lesson is open.
+/// A native lab with an open lesson.
 pub struct Twin {
     lab: Lab,
     lesson: Arc<Lesson>,
@@ -22,12 +22,12 @@ pub struct Twin {
 }
 
 impl Twin {
-    /// A lesson that comes with the program.
+    /// Opens a built-in lesson.
     pub fn of_lesson(id: &str) -> Twin {
         Twin::open(Ask::Open { lesson: id.to_owned() })
     }
 
-    /// A lesson of the test's own.
+    /// Opens a lesson source or a link.
     pub fn of_text(source: &str) -> Twin {
         Twin::open(Ask::OpenText { file: "test.md".to_owned(), source: source.to_owned() })
     }
@@ -44,7 +44,7 @@ impl Twin {
         self.lab.handle(Request { id: 0, ask }).remove(0).answer
     }
 
-    /// Asks for something that shows.
+    /// Sends a request whose response is a new state, and returns that state.
     pub fn ask(&mut self, ask: Ask) -> &Shown {
         match self.handle(ask.clone()) {
             Answer::Shown(shown) | Answer::Did { shown, .. } => self.shown = *shown,
@@ -53,7 +53,7 @@ impl Twin {
         &self.shown
     }
 
-    /// Does a line of the learner's own.
+    /// Runs a script line as the learner.
     pub fn line(&mut self, line: &str) -> &Shown {
         self.ask(Ask::Do { line: line.to_owned() })
     }
@@ -66,7 +66,7 @@ impl Twin {
         &self.shown
     }
 
-    /// What the lesson waits for, past what is only to be read.
+    /// Skips prose and look blocks, and returns the lesson's next request.
     pub fn waits_for(&mut self) -> RunnerAsk {
         while matches!(self.shown.lesson.ask, RunnerAsk::Show { .. } | RunnerAsk::Look { .. }) {
             self.ask(Ask::Continue);
@@ -74,7 +74,8 @@ impl Twin {
         self.shown.lesson.ask.clone()
     }
 
-    /// Plays until the lesson waits for something, or to its end; questions get their first option.
+    /// Plays until the predicate holds or the lesson ends, answering questions with their first
+    /// option.
     pub fn play_until(&mut self, is_there: impl Fn(&Shown) -> bool) -> &Shown {
         for _ in 0..400 {
             let ask = self.waits_for();
@@ -99,14 +100,14 @@ impl Twin {
         self.ask(Ask::Seek { elapsed })
     }
 
-    /// Shows the first moment whose sentence has this in it.
+    /// Seeks to the first timeline mark whose text contains `text`.
     pub fn seek_mark(&mut self, text: &str) -> &Shown {
         let mark = self.shown.marks.iter().find(|mark| mark.text.contains(text));
         let position = mark.unwrap_or_else(|| panic!("{text} is a moment")).position;
         self.ask(Ask::ShowEvent { position })
     }
 
-    /// What stands behind the `#` of a link to this lab.
+    /// The URL fragment of a link to this lab.
     pub fn link(&mut self) -> String {
         match self.handle(Ask::Link) {
             Answer::Link { text } => text,
@@ -114,8 +115,8 @@ impl Twin {
         }
     }
 
-    /// Everything in these pictures that nobody believed at that moment. A step takes no time, so a
-    /// moment may have been seen before a step and after it.
+    /// The marks in the recorded frames that no node's view had at that time. A step takes no time,
+    /// so the views both before and after a step at that time count.
     pub(super) fn untrue(&mut self, pictures: &[Picture]) -> Vec<(u64, Mark)> {
         let mut found = Vec::new();
         for Picture { elapsed, marks } in pictures.iter().filter(|it| !it.marks.is_empty()) {
@@ -129,7 +130,7 @@ impl Twin {
     }
 }
 
-/// Who holds whom for PFAIL or FAIL.
+/// The PFAIL and FAIL marks in the nodes' views.
 pub fn believed(shown: &Shown) -> BTreeSet<Mark> {
     let name = |opinion| match opinion {
         Opinion::Pfail | Opinion::Sdown => Some("pfail".to_owned()),

@@ -39,8 +39,8 @@ impl Page {
         .await
     }
 
-    /// The same, but checks once per frame within the page, which saves round trips. The page must
-    /// not navigate meanwhile.
+    /// Waits until a script returns a truthy value, checking once per frame inside the page to save
+    /// round trips. The page must not navigate meanwhile.
     pub(super) async fn wait_in_page(&self, script: &str) -> Value {
         self.wait_for_value(&format!(
             "return (async () => {{

@@ -1,4 +1,4 @@
-//! The simulated node: the state machine by itself, without a world.
+//! The simulated side of the bus tests: a node's state machine driven directly, without a world.
 
 use std::io;
 use std::net::Ipv4Addr;
@@ -20,14 +20,14 @@ use super::wire::Heard;
 
 const HOST: Ipv4Addr = Ipv4Addr::LOCALHOST;
 
-/// The links to one peer, and what was heard on them.
+/// The links to one fake peer and the messages received on them, indexed by `Link`.
 #[derive(Default)]
 struct Peer {
     links: [Vec<ConnId>; 2],
     heard: [Vec<Heard>; 2],
 }
 
-/// The node, its false peers, and a client.
+/// A simulated node with its fake peers and one client.
 pub struct Lone {
     node: Node,
     now: Time,
@@ -42,7 +42,7 @@ pub struct Lone {
 }
 
 impl Lone {
-    /// A node that begins with this nodes.conf.
+    /// Starts a node from this nodes.conf.
     pub fn start(port: u16, config: Config, nodes_conf: &str, ports: &BusPorts) -> Lone {
         let durable = Durable::parse(nodes_conf).expect("nodes.conf is whole");
         let node = Node::new(Setup {
@@ -92,8 +92,8 @@ impl Lone {
         self.run(|node, now, out| node.handle(now, input, out));
     }
 
-    /// Lets the node do something, and does what it answers; a connection that it opens to a peer
-    /// is established at once.
+    /// Calls the node and applies its effects. Its connections to peers are established
+    /// immediately.
     fn run(&mut self, way: impl FnOnce(&mut Node, Time, &mut Effects)) {
         let mut effects = std::mem::take(&mut self.effects);
         way(&mut self.node, self.now, &mut effects);
@@ -137,7 +137,7 @@ impl Lone {
                 if message.kind() == Kind::Ping {
                     return;
                 }
-                // Who has hung up hears nothing more.
+                // Messages on a closed link are dropped.
                 for peer in &mut self.peers {
                     for (links, heard) in peer.links.iter().zip(&mut peer.heard) {
                         if links.contains(&conn) {

@@ -1,4 +1,5 @@
-//! What can be seen of a node, as lines that are the same on both sides.
+//! The observable state of a node, normalized to lines that can be compared between real and
+//! simulated nodes.
 
 use std::io;
 
@@ -9,16 +10,18 @@ use hashslot_core::words::split_args;
 use super::script::{Link, OTHERS, STRANGER, named, with_ids};
 use super::side::Side;
 
-/// What can be seen of a node after a step.
+/// The observable state of a node after a step, as lines.
 pub type Seen = Vec<String>;
 
-/// Adds what can be seen of a node, which has written these lines.
+/// Appends a node's links, sent messages, CLUSTER replies and nodes.conf to `seen`, then its log
+/// lines `written`.
 pub fn look(side: &mut impl Side, written: Vec<String>, seen: &mut Seen) -> io::Result<()> {
     for peer in OTHERS {
         for link in [Link::Nodes, Link::Peers] {
             seen.push(format!("{link:?} links to {peer}: {}", side.links(peer, link)));
             let mut heard = side.heard(peer, link);
-            // Others may be said to be where the stranger is: then it has several links.
+            // Other peers may announce the unknown node's address, so it can have several links in
+            // any order.
             if peer == STRANGER {
                 heard.sort_by(|one, other| one.text.cmp(&other.text));
             }
@@ -26,7 +29,7 @@ pub fn look(side: &mut impl Side, written: Vec<String>, seen: &mut Seen) -> io::
         }
     }
     for line in ["CLUSTER NODES", "CLUSTER INFO"] {
-        // Nothing holds these up but a busy machine.
+        // These commands time out only on a busy machine; retry.
         let mut reply = None;
         while reply.is_none() {
             reply = side.ask(&call(line))?;
@@ -42,8 +45,8 @@ pub fn look(side: &mut impl Side, written: Vec<String>, seen: &mut Seen) -> io::
 
 const FILE: &str = "nodes.conf";
 
-/// The rows of a table of nodes, without the times of ping and pong. nodes.conf does not follow
-/// links, nor a change of the node's own port while it was down.
+/// The sorted rows of a node table, without ping and pong times. Also drops the node's own address
+/// and, for nodes.conf, the link state, which that file does not keep current.
 fn rows(table: &str, text: &str) -> Seen {
     let row = |line: &str| {
         let mut words: Vec<&str> = line.split_whitespace().collect();
@@ -63,7 +66,7 @@ fn rows(table: &str, text: &str) -> Seen {
     rows
 }
 
-/// What CLUSTER INFO tells that does not depend on time.
+/// The CLUSTER INFO fields that do not depend on time.
 const INFO: [&str; 8] = [
     "cluster_state",
     "cluster_slots_assigned",
@@ -80,8 +83,8 @@ fn info(text: &str) -> Seen {
     text.lines().filter(is_told).map(|line| line.trim_end().to_owned()).collect()
 }
 
-/// What comes again and again, tells of sockets, or has a random id in it: how lines begin that are
-/// not compared.
+/// Prefixes of log lines that are not compared, because they are periodic, concern sockets, or
+/// contain a random ID.
 const OTHER_LINES: [&str; 9] = [
     "# Setting secondary replication ID",
     "- Accept",
@@ -97,14 +100,14 @@ const OTHER_LINES: [&str; 9] = [
 fn log(lines: Vec<String>) -> Seen {
     let is_other = |line: &String| OTHER_LINES.iter().any(|other| line.starts_with(other));
     let line = |line: String| {
-        // What follows is how long it is to a next vote, or to an election.
+        // Cut off the time until the next vote or election.
         let lead = [" before ", " delayed for "].iter().find_map(|word| line.split_once(word));
         named(&format!("log: {}", lead.map_or(&line[..], |(lead, _)| lead)))
     };
     lines.into_iter().filter(|line| !is_other(line)).map(line).collect()
 }
 
-/// A reply; rows of nodes without their times.
+/// Normalizes a reply to lines; node table rows lose their times.
 pub fn shown(reply: Option<Reply>) -> Seen {
     match &reply {
         Some(Reply::Array(list)) => {
@@ -118,7 +121,7 @@ pub fn shown(reply: Option<Reply>) -> Seen {
     }
 }
 
-/// The call that a line of a script spells.
+/// Parses a script line into command arguments, expanding node names to IDs.
 pub fn call(line: &str) -> Vec<Bytes> {
     split_args(&with_ids(line)).expect("a line of a script is a call")
 }

@@ -1,4 +1,4 @@
-//! Many scripts at a time, and the shortest one of those that differ.
+//! Runs bus scripts in parallel, and shrinks a failing one.
 
 use std::io;
 
@@ -6,19 +6,19 @@ use super::play::{Found, Played, play};
 use super::script::Script;
 use crate::seeds::map_in_parallel;
 
-/// Scripts at the same time: they mostly wait, and each has some twenty sockets open.
+/// The number of scripts run concurrently. They mostly wait, and each holds about twenty sockets.
 const AT_ONCE: usize = 24;
 
-/// Plays scripts, some at a time; the results in their order.
+/// Runs scripts concurrently and returns the results in input order.
 pub fn play_all(scripts: &[Script]) -> Vec<io::Result<Option<Played>>> {
     map_in_parallel(scripts, AT_ONCE, play)
 }
 
-/// How often a difference must come again to be one.
+/// The number of times that a difference must reproduce before it is shrunk.
 const AGAIN: usize = 3;
 
-/// Leaves steps out as long as the rest differs in the same way at its end. `None` if the script
-/// itself does not differ so again and again: then it was chance, such as a process that was late.
+/// Removes steps as long as the rest still produces the same difference. Returns `None` if the
+/// difference does not reproduce reliably, for example because a process was delayed.
 pub fn shrink(script: &Script, found: &Found) -> Option<Script> {
     let mut script = script.clone();
     script.steps.truncate(found.at + 1);

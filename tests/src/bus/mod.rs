@@ -1,10 +1,10 @@
-//! One node among false peers: a real server and a simulated node hear the same on the bus.
+//! Differential testing of the cluster bus: a real server and a simulated node receive the same
+//! messages from fake peers.
 //!
-//! The problem: beside real clusters, nodes only ever hear what well-behaved nodes say. What a node
-//! does of an old claim, a strange vote or a lie, no script of steps can ask. The idea: everybody
-//! else is ours. A real node and a simulated one begin with the same nodes.conf; peers that are
-//! only a program say the same to both, whatever it is; and both must believe, write down and
-//! answer the same.
+//! In a real cluster, nodes receive only well-behaved messages, so no script of steps can test the
+//! handling of stale claims, odd votes or false reports. Here the test controls every other node. A
+//! real node and a simulated one start from the same nodes.conf, the fake peers send the same
+//! arbitrary messages to both, and both must have the same view, nodes.conf and responses.
 //!
 //! | file | concern |
 //! |---|---|

@@ -1,4 +1,4 @@
-//! A script on both sides, step by step.
+//! Runs a bus script on the real and the simulated node, step by step.
 
 use std::io;
 use std::time::{Duration, Instant};
@@ -13,20 +13,20 @@ use super::served::{Peers, Served};
 use super::side::Side;
 use crate::real::Beginning;
 
-/// How long a step takes: a real node ticks at least twice, after which nothing is left to do. What
-/// ends after five seconds (a manual failover, the wait of a master that was cut off) may count
-/// from the tick before, and end at the tick after: 4.9 and 5.2 seconds are within the same step.
+/// The duration of a step: a real node runs its cron at least twice, after which it is idle.
+/// Five-second timeouts (a manual failover, the rejoin delay of a partitioned master) may start at
+/// the previous cron and end at the next, so 4.9 and 5.2 seconds must fall into the same step.
 const STEP: Duration = Duration::from_millis(404);
-/// What is left of a step, at least, if it began late.
+/// The minimum duration of a step that started late.
 const STEP_LEAST: Duration = Duration::from_millis(300);
-/// Simulated ticks in a step: about as far apart as real ones.
+/// The number of simulated cron ticks per step, about as far apart as real ones.
 const TICKS: u32 = 4;
-/// So many steps after its start a master may serve (Redis: CLUSTER_WRITABLE_DELAY).
+/// The number of steps after startup until a master may serve (Redis: CLUSTER_WRITABLE_DELAY).
 const SILENT_STEPS: u32 = 6;
-/// So many steps after it was scheduled an election has begun, whatever its delay.
+/// The number of steps within which a scheduled election starts, whatever its delay.
 const ELECTION_STEPS: u32 = 3;
 const SCHEDULED: &str = "Start of election delayed";
-/// The node waits for pongs longer than any script lasts.
+/// The settings of both nodes. The node timeout is longer than any script.
 const SETTINGS: [(&str, &str); 3] = [
     ("cluster-node-timeout", "10000000"),
     ("cluster-require-full-coverage", "no"),
@@ -35,16 +35,16 @@ const SETTINGS: [(&str, &str); 3] = [
 const SUSPECT: &str = "CONFIG SET cluster-node-timeout 1";
 const TRUST: &str = "CONFIG SET cluster-node-timeout 10000000";
 
-/// How a script went on both sides.
+/// The result of running a script on both nodes.
 pub struct Played {
-    /// What was seen of the real node after each step.
+    /// The real node's observed state after each step.
     pub seen: Vec<Seen>,
     pub found: Option<Found>,
-    /// The last words of the real node, if it could not bear what it heard.
+    /// The crash line from the real node's log, if it crashed.
     pub crash: Option<String>,
 }
 
-/// A difference: after which step, and what only one side shows.
+/// A difference between the nodes: the step index, and the lines that only one side shows.
 #[derive(Clone, Debug)]
 pub struct Found {
     pub at: usize,
@@ -53,7 +53,7 @@ pub struct Found {
 }
 
 impl Found {
-    /// Whether both are the same, whatever the ports and the times are.
+    /// Whether two differences are equal apart from ports and times.
     pub fn is_like(&self, other: &Found) -> bool {
         let lines =
             |seen: &Seen| seen.iter().map(|line| without_great_numbers(line)).collect::<Seen>();
@@ -61,7 +61,7 @@ impl Found {
     }
 }
 
-/// A line without the numbers that are greater than any slot: ports and times.
+/// Masks numbers beyond the slot range, which are ports and times.
 fn without_great_numbers(line: &str) -> String {
     let is_great =
         |part: &&str| part.parse::<u64>().is_ok_and(|number| number >= u64::from(SLOT_COUNT));
@@ -69,8 +69,8 @@ fn without_great_numbers(line: &str) -> String {
     parts.filter(is_great).fold(line.to_owned(), |line, number| line.replace(number, "N"))
 }
 
-/// Plays a script on both sides, up to the first difference; `None`, said plainly, if Redis 7.0 is
-/// not installed.
+/// Runs a script on both nodes up to the first difference. Returns `None` and reports a skip if
+/// Redis 7.0 is not installed.
 pub fn play(script: &Script) -> io::Result<Option<Played>> {
     let Some(mut stage) = Stage::start(script)? else { return Ok(None) };
     let mut played = Played { seen: Vec::new(), found: None, crash: None };
@@ -80,7 +80,7 @@ pub fn play(script: &Script) -> io::Result<Option<Played>> {
     Ok(Some(played))
 }
 
-/// Both sides, and when the last step ended.
+/// The real and the simulated node, and the end time of the last step.
 struct Stage {
     real: Served,
     simulated: Lone,
@@ -111,7 +111,7 @@ impl Stage {
 
     fn play(&mut self, steps: &[Step], played: &mut Played) -> io::Result<()> {
         self.wait(SILENT_STEPS)?;
-        // What a server says while it starts is another test's.
+        // Discard the startup logs, which another test covers.
         self.logs()?;
         for (at, step) in steps.iter().enumerate() {
             let [real, simulated] = self.step(step)?;
@@ -125,7 +125,7 @@ impl Stage {
         Ok(())
     }
 
-    /// Both take a step; what is seen of them.
+    /// Applies a step to both nodes and returns their observed states, the real one first.
     fn step(&mut self, step: &Step) -> io::Result<[Seen; 2]> {
         let message = match step {
             Step::Say { by, claim, said, .. } => Some(message(*by, claim, said, &self.ports)),
@@ -151,7 +151,7 @@ impl Stage {
         Ok([real, simulated])
     }
 
-    /// Lets both do what is left to be done.
+    /// Lets both nodes run for `steps` step durations.
     fn wait(&mut self, steps: u32) -> io::Result<()> {
         for _ in 0..steps {
             let now = Instant::now();
@@ -170,7 +170,7 @@ impl Stage {
     }
 }
 
-/// One side takes a step; what comes of it at once.
+/// Applies a step to one node and returns its immediate result.
 fn take(side: &mut impl Side, step: &Step, message: Option<&Message>) -> io::Result<Seen> {
     Ok(match step {
         Step::Say { by, link, .. } => {
@@ -186,7 +186,7 @@ fn take(side: &mut impl Side, step: &Step, message: Option<&Message>) -> io::Res
     })
 }
 
-/// The lines of one that the other lacks; all of them, if only their order or number differs.
+/// The lines of `one` that `other` lacks; all of them if only order or multiplicity differs.
 fn only(one: &Seen, other: &Seen) -> Seen {
     let lacks = |one: &Seen, other: &Seen| -> Seen {
         one.iter().filter(|line| !other.contains(line)).cloned().collect()

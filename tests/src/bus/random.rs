@@ -1,13 +1,13 @@
-//! Scripts at random: a cluster that might have been, and then what no cluster would say.
+//! Random bus scripts: a plausible initial cluster, followed by arbitrary messages.
 
 use hashslot_core::node::{Flags, Manual};
 use hashslot_core::words::{Dice, slot_of_key};
 
 use super::script::{Claim, Link, NODE, PEERS, PLAYERS, Pieces, STRANGER, Said, Script, Step};
 
-/// Entries of gossip in a message, at most.
+/// The maximum number of gossip entries in a message.
 const ENTRIES: u64 = 3;
-/// Calls of a client; names in braces are ids.
+/// Client command templates; names in braces stand for node IDs.
 const CALLS: [&str; 33] = [
     "CLUSTER SETSLOT SLOT NODE {node}",
     "CLUSTER SETSLOT SLOT NODE PEER",
@@ -44,10 +44,10 @@ const CALLS: [&str; 33] = [
     "FLUSHALL",
 ];
 
-/// To which of several orphans a replica migrates follows from the order of a hash table.
+/// Disables replica migration, whose choice among orphaned masters depends on hash table order.
 const NOBODY_MIGRATES: (&str, &str) = ("cluster-migration-barrier", "100");
 
-/// A script of so many steps after its beginning.
+/// Generates a script of about `length` steps after the initial pongs.
 pub fn script(dice: &mut Dice, length: usize) -> Script {
     let mut author = Author { claims: beginning(dice), dice };
     let known = author.claims.clone();
@@ -69,7 +69,8 @@ pub fn script(dice: &mut Dice, length: usize) -> Script {
     Script { known, last_vote, settings, steps }
 }
 
-/// Masters with slots and their replicas, as nodes.conf would have them; the node is one of either.
+/// Generates the initial masters, slots and replicas for nodes.conf. The node under test may have
+/// either role.
 fn beginning(dice: &mut Dice) -> Vec<Claim> {
     let players = PLAYERS - 1;
     let current_epoch = 3 + dice.below(6);
@@ -103,9 +104,9 @@ fn key_in(piece: usize) -> String {
     keys.find(is_there).expect("every slot has keys")
 }
 
-/// Who thinks out what happens next.
+/// The generator of random steps.
 struct Author<'a> {
-    /// What each peer says of itself by now.
+    /// The current claim of each node.
     claims: Vec<Claim>,
     dice: &'a mut Dice,
 }
@@ -123,7 +124,7 @@ impl Author<'_> {
         PEERS.start + self.below(PEERS.len() as u64) as usize
     }
 
-    /// Of those that the node may know.
+    /// A random node other than the unknown one.
     fn player(&mut self) -> usize {
         self.below(PEERS.end as u64) as usize
     }
@@ -132,11 +133,11 @@ impl Author<'_> {
         self.below(Pieces::COUNT as u64) as usize
     }
 
-    /// A peer answers the node's first ping: it is what nodes.conf says.
+    /// A peer's pong to the node's first ping, consistent with nodes.conf.
     fn greeting(&mut self, by: usize) -> Step {
         let mut claim = self.claims[by];
         if let Some(master) = claim.master {
-            // Replicas state the epoch and the slots of their masters.
+            // Replicas announce their master's config epoch and slots.
             claim.config_epoch = self.claims[master].config_epoch;
             claim.pieces = self.claims[master].pieces;
         }
@@ -144,7 +145,7 @@ impl Author<'_> {
         Step::Say { by, link: Link::Nodes, claim, said: Said::Pong(Vec::new()) }
     }
 
-    /// The node may succeed its master, if it is a replica, and is voted for.
+    /// Steps that let the node win an election if it is a replica: a trigger, then votes.
     fn succession(&mut self) -> Vec<Step> {
         let master = self.claims[NODE].master.unwrap_or(NODE);
         let (by, epoch) = (self.peer(), self.greatest_epoch() + 2);
@@ -227,7 +228,7 @@ impl Author<'_> {
                 Said::AuthAck
             }
             17..=18 => Said::Update {
-                // Nobody tells a node of itself.
+                // An UPDATE is never about its receiver.
                 about: self.peer(),
                 config_epoch: self.near(claim.config_epoch),
                 pieces: Pieces(self.below(1 << Pieces::COUNT) as u8),
@@ -241,7 +242,7 @@ impl Author<'_> {
         Step::Say { by, link, claim, said }
     }
 
-    /// Something is different with a peer from now on.
+    /// Randomly changes a peer's claim for this and later messages.
     fn change(&mut self, by: usize) {
         let mut claim = self.claims[by];
         match self.below(11) {
@@ -264,7 +265,7 @@ impl Author<'_> {
         self.claims[by] = claim;
     }
 
-    /// An epoch like those that are about.
+    /// A random epoch close to `epoch`.
     fn near(&mut self, epoch: u64) -> u64 {
         (epoch + self.below(6)).saturating_sub(2)
     }
@@ -279,7 +280,7 @@ impl Author<'_> {
         let more = match self.below(24) {
             0..=5 => Flags::PFAIL,
             6..=11 => Flags::FAIL,
-            // Nobody tells of nodes in handshake.
+            // Gossip never includes nodes in handshake.
             12 => Flags::NOADDR,
             13 => Flags::MIGRATE_TO,
             14 => Flags::NOFAILOVER,

@@ -1,4 +1,4 @@
-//! A play of one node and its false peers: with what it begins, and what happens.
+//! Bus scripts for one node and its fake peers: the initial state and the steps.
 
 use std::fmt::{self, Display, Write};
 use std::net::Ipv4Addr;
@@ -8,24 +8,25 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use hashslot_core::node::{Body, Flags, Gossip, Header, Manual, Message, Update};
 use hashslot_core::words::{Addr, NodeId, Slot, SlotRange, SlotSet};
 
-/// Who takes part: the node itself is 0, then its false peers.
+/// The number of nodes in a script. Index 0 is the node under test; the rest are fake peers.
 pub const PLAYERS: usize = 7;
-/// The false peers that speak.
+/// The indexes of the fake peers that send messages.
 pub const PEERS: std::ops::Range<usize> = 1..PLAYERS - 1;
 pub const NODE: usize = 0;
-/// Nobody knows this one at first; it listens, and says nothing.
+/// The index of the peer that is missing from nodes.conf. It accepts links but sends nothing.
 pub const STRANGER: usize = PLAYERS - 1;
-/// All that listen.
+/// The indexes of all fake peers.
 pub const OTHERS: std::ops::Range<usize> = 1..PLAYERS;
 const NAMES: [&str; PLAYERS] = ["node", "a", "b", "c", "d", "e", "stranger"];
-/// The digit of which each id consists; the node's is neither the smallest nor the greatest.
+/// The hex digit that each node's ID repeats. The tested node's ID is neither the smallest nor the
+/// largest.
 const DIGITS: [&str; PLAYERS] = ["5", "1", "3", "7", "9", "b", "f"];
 
-/// The runs of slots that are given and claimed, each as a whole.
+/// The slot ranges that are assigned and claimed as units.
 const PIECES: [(u64, u64); 6] =
     [(0, 99), (100, 100), (101, 5_460), (5_461, 10_922), (10_923, 16_382), (16_383, 16_383)];
 
-/// Some of the pieces, one bit for each.
+/// A set of the ranges in `PIECES`, as a bitmask.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Pieces(pub u8);
 
@@ -44,7 +45,7 @@ impl Pieces {
         self.0 >> piece & 1 == 1
     }
 
-    /// The first slot of a piece.
+    /// The first slot of the range with this index.
     pub fn first_slot(piece: usize) -> u64 {
         PIECES[piece].0
     }
@@ -59,36 +60,36 @@ impl Pieces {
     }
 }
 
-/// What a node says of itself in a header, or what nodes.conf says of it.
+/// A node's state as announced in a message header or recorded in nodes.conf.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Claim {
     pub current_epoch: u64,
     pub config_epoch: u64,
     pub pieces: Pieces,
-    /// Of whom it is a replica.
+    /// The index of its master, if the node is a replica.
     pub master: Option<usize>,
-    /// Flags besides those of its role.
+    /// Flags in addition to the role flag.
     pub flags: Flags,
     pub manual: Manual,
-    /// Whether it says that it is where the stranger is.
+    /// Whether the node announces the unknown peer's address as its own.
     pub has_moved: bool,
-    /// Whether clients may reach it by a name.
+    /// Whether the node announces a hostname.
     pub has_hostname: bool,
 }
 
-/// Which of the two links between the node and a peer.
+/// The direction of a link between the node under test and a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Link {
-    /// The one that the node opened.
+    /// The link that the node under test opened.
     Nodes,
-    /// The one that the peer opened.
+    /// The link that the peer opened.
     Peers,
 }
 
-/// What a message says besides its header.
+/// The body of a bus message.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Said {
-    /// With entries about others, and their flags.
+    /// A PING with gossip entries as (node index, flags).
     Ping(Vec<(usize, Flags)>),
     Pong(Vec<(usize, Flags)>),
     Meet(Vec<(usize, Flags)>),
@@ -103,7 +104,7 @@ pub enum Said {
     MfStart,
 }
 
-/// One thing that happens.
+/// One step of a bus script.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Step {
     Say {
@@ -117,31 +118,31 @@ pub enum Step {
         by: usize,
         link: Link,
     },
-    /// A client asks the node; names in braces stand for ids.
+    /// A client command; names in braces stand for node IDs.
     Ask(String),
-    /// The node waits in vain for pongs, until it suspects everybody.
+    /// Shortens the node timeout until the node flags all peers as PFAIL.
     Suspect,
 }
 
-/// A whole play.
+/// A bus script: the initial state and the steps.
 #[derive(Clone, Debug)]
 pub struct Script {
-    /// What nodes.conf says of each player but the stranger.
+    /// The nodes.conf entry of each node except the unknown peer.
     pub known: Vec<Claim>,
     pub last_vote: u64,
-    /// Settings of its own, and their values.
+    /// Extra config settings as (name, value).
     pub settings: Vec<(&'static str, &'static str)>,
     pub steps: Vec<Step>,
 }
 
-/// Where the false peers listen, by player; what is not a peer's is 0.
+/// The bus port of each fake peer by node index; 0 for the node under test.
 pub type BusPorts = [u16; PLAYERS];
 
 pub fn id(player: usize) -> NodeId {
     NodeId::parse(DIGITS[player].repeat(40).as_bytes()).expect("40 digits are an id")
 }
 
-/// A text with names in braces instead of ids; those of handshakes are random.
+/// Replaces node IDs with names in braces, and the random IDs of handshakes with `{handshake}`.
 pub fn named(text: &str) -> String {
     let names = (0..PLAYERS).map(|player| (DIGITS[player].repeat(40), NAMES[player]));
     let named =
@@ -151,19 +152,19 @@ pub fn named(text: &str) -> String {
     words.collect::<Vec<_>>().join(" ")
 }
 
-/// A text with ids instead of names in braces.
+/// Replaces names in braces with node IDs.
 pub fn with_ids(text: &str) -> String {
     let names = (0..PLAYERS).map(|player| (format!("{{{}}}", NAMES[player]), id(player)));
     names.fold(text.to_owned(), |text, (name, id)| text.replace(&name, &id.to_string()))
 }
 
-/// Where a peer says that it is: nobody listens at its port for clients.
+/// The address that a peer announces. Nothing listens on its client port.
 pub fn addr(player: usize, ports: &BusPorts) -> Addr {
     Addr { ip: Ipv4Addr::LOCALHOST, port: player as u16, bus_port: ports[player] }
 }
 
 impl Claim {
-    /// What a master says of itself.
+    /// The claim of a master that owns the ranges with these indexes.
     pub fn master(current_epoch: u64, config_epoch: u64, pieces: &[usize]) -> Claim {
         Claim {
             current_epoch,
@@ -177,7 +178,7 @@ impl Claim {
         }
     }
 
-    /// The same of a replica, with the epoch and the slots of its master.
+    /// Turns the claim into that of a replica of `master`, keeping its epochs and slots.
     pub fn replica_of(self, master: usize) -> Claim {
         Claim { master: Some(master), ..self }
     }
@@ -188,7 +189,7 @@ impl Claim {
     }
 
     fn header(&self, by: usize, ports: &BusPorts) -> Header {
-        // The ip is what the socket says.
+        // The receiver takes the IP from the socket.
         let at = if self.has_moved { STRANGER } else { by };
         let addr = Addr { ip: Ipv4Addr::UNSPECIFIED, ..addr(at, ports) };
         let mut header = Header::new(id(by), addr);
@@ -202,7 +203,7 @@ impl Claim {
     }
 }
 
-/// A message of a false peer.
+/// Builds the bus message that the fake peer `by` sends.
 pub fn message(by: usize, claim: &Claim, said: &Said, ports: &BusPorts) -> Message {
     let entries = |about: &[(usize, Flags)]| -> Vec<Gossip> {
         let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("it is after 1970");
@@ -235,7 +236,7 @@ pub fn message(by: usize, claim: &Claim, said: &Said, ports: &BusPorts) -> Messa
 }
 
 impl Script {
-    /// The nodes.conf with which the node begins.
+    /// The initial nodes.conf of the node under test.
     pub fn nodes_conf(&self, ports: &BusPorts) -> String {
         let mut text = String::new();
         for (player, claim) in self.known.iter().enumerate() {

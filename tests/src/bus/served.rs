@@ -1,4 +1,4 @@
-//! The real server, and false peers with sockets of their own.
+//! The real side of the bus tests: a redis-server, and fake peers with their own sockets.
 
 use std::fs;
 use std::io::{self, Read, Write};
@@ -17,34 +17,35 @@ use super::wire::{Heard, encode, is_bus};
 use crate::real::{Beginning, Connection, Mode, RealServer};
 
 const BUS_PORT_DISTANCE: u16 = 10_000;
-/// How long an answer may take that does not wait for anything.
+/// The reply timeout of a command that does not block.
 const AT_ONCE: Duration = Duration::from_millis(100);
 const PAUSE: Duration = Duration::from_millis(10);
 
-/// One end of a link, at the peer.
+/// A fake peer's end of a bus link.
 struct End {
     stream: TcpStream,
-    /// What came and is not a whole message yet.
+    /// Received bytes that do not yet form a whole message.
     buffer: Vec<u8>,
 }
 
-/// A false peer: where it listens, its links, and what it heard on them.
+/// A fake peer: its listener, its links, and the messages received on them.
 struct Peer {
     listener: TcpListener,
-    /// By the side that opened them; several nodes may be said to be where this one is.
+    /// The open links, indexed by `Link`. There may be several, since other nodes can announce this
+    /// peer's address.
     ends: [Vec<End>; 2],
     heard: [Vec<Heard>; 2],
 }
 
-/// The false peers of a server that is still to be started.
+/// The fake peers, created before the server so that nodes.conf can name their ports.
 pub struct Peers(Vec<Peer>);
 
-/// The server, its false peers, and a client.
+/// A real server with its fake peers and one client.
 pub struct Served {
     server: RealServer,
     client: Connection,
     peers: Vec<Peer>,
-    /// How many bytes of the log were read.
+    /// The number of log bytes already read.
     logged: usize,
 }
 
@@ -68,7 +69,7 @@ impl Peers {
 }
 
 impl Served {
-    /// `None`, said plainly, if Redis 7.0 is not installed.
+    /// Starts the server. Returns `None` and reports a skip if Redis 7.0 is not installed.
     pub fn start(peers: Peers, beginning: Beginning<'_>) -> Option<Served> {
         let server = RealServer::start_with(Mode::Cluster, beginning)?;
         let client = server.connect();
@@ -79,14 +80,14 @@ impl Served {
         self.server.port()
     }
 
-    /// What the server wrote when it crashed; `None` if it did not.
+    /// The crash line in the server's log; `None` if it did not crash.
     pub fn last_words(&self) -> io::Result<Option<String>> {
         let log = fs::read_to_string(self.server.folder().join(LOG))?;
         let is_last = |line: &&str| line.contains("==>") || line.contains("crashed by signal");
         Ok(log.lines().find(is_last).map(str::to_owned))
     }
 
-    /// Lets the node do what it does until then, and hears it.
+    /// Polls the peers' sockets until `end`.
     pub fn wait_until(&mut self, end: Instant) -> io::Result<()> {
         loop {
             self.peers.iter_mut().try_for_each(Peer::pump)?;
@@ -154,7 +155,7 @@ impl Side for Served {
 }
 
 impl Peer {
-    /// Accepts and reads what is there.
+    /// Accepts pending connections and reads available data, without blocking.
     fn pump(&mut self) -> io::Result<()> {
         for link in [Link::Nodes, Link::Peers] {
             let mut open = Vec::new();
@@ -183,7 +184,8 @@ impl End {
         Ok(End { stream, buffer: Vec::new() })
     }
 
-    /// Reads what is there; whether the link is still open.
+    /// Reads the available messages, except pings, into `heard`. Returns whether the link is still
+    /// open.
     fn read(&mut self, heard: &mut Vec<Heard>) -> io::Result<bool> {
         let mut chunk = [0; 16 * 1024];
         let is_open = loop {
@@ -195,7 +197,7 @@ impl End {
                 Err(error) => return Err(error),
             }
         };
-        // Somebody who looks for a server of its own may knock here first.
+        // Another test probing for its own server may connect to this port.
         if !is_bus(&self.buffer) {
             return Ok(false);
         }

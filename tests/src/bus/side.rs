@@ -1,4 +1,4 @@
-//! What both sides have in common: a node, its false peers, and a client.
+//! The interface shared by the real and the simulated node in bus tests.
 
 use std::io;
 
@@ -9,20 +9,20 @@ use hashslot_core::node::Message;
 use super::script::Link;
 use super::wire::Heard;
 
-/// A node among false peers, real or simulated.
+/// A real or simulated node with fake peers and a client.
 pub trait Side {
-    /// Says something to the node; whether there was a link.
+    /// Sends a message from peer `by` to the node. Returns false if there is no such link.
     fn say(&mut self, by: usize, link: Link, message: &Message) -> io::Result<bool>;
-    /// A peer closes a link, if there is one.
+    /// Closes a link of peer `by`, if it is open.
     fn hang_up(&mut self, by: usize, link: Link);
-    /// The reply, if there is one at once; else the client goes, and another comes.
+    /// Sends a client command. If it blocks, returns `None` and replaces the client connection.
     fn ask(&mut self, call: &[Bytes]) -> io::Result<Option<Reply>>;
-    /// What came on a link since this was last asked, but pings.
+    /// Takes the messages that a peer received on a link since the last call, except pings.
     fn heard(&mut self, peer: usize, link: Link) -> Vec<Heard>;
-    /// How many links there are that one side opened.
+    /// The number of open links to a peer in this direction.
     fn links(&mut self, peer: usize, link: Link) -> usize;
-    /// The file as it stands.
+    /// The current contents of nodes.conf.
     fn nodes_conf(&mut self) -> io::Result<String>;
-    /// The lines written since this was last asked: level's mark and text.
+    /// Takes the log lines written since the last call, each as its level mark and text.
     fn log(&mut self) -> io::Result<Vec<String>>;
 }

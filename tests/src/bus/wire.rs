@@ -1,4 +1,4 @@
-//! Messages of the cluster bus as bytes (Redis 7.0, `cluster.h: clusterMsg, clusterMsgData`).
+//! The binary format of cluster bus messages (Redis 7.0, `cluster.h: clusterMsg, clusterMsgData`).
 
 use std::fmt::Write;
 
@@ -14,7 +14,7 @@ const PAUSED: u8 = 1;
 const FORCE_ACK: u8 = 2;
 const EXTENDED: u8 = 4;
 
-/// A message as a node would send it. Addresses are left out: the receiver takes them from the
+/// Encodes a message as a node would. The sender's IP is left out: the receiver takes it from the
 /// socket.
 pub fn encode(message: &Message) -> Vec<u8> {
     let mut body = encode_body(&message.body);
@@ -39,7 +39,7 @@ pub fn encode(message: &Message) -> Vec<u8> {
         Some(master) => out.put_slice(master.to_string().as_bytes()),
         None => out.put_slice(&NO_NAME),
     }
-    // Its ip; then unused bytes and the TLS port.
+    // `myip`, the extension count, then unused bytes and the TLS port.
     out.put_bytes(0, 46);
     out.put_u16(u16::from(name.is_some()));
     out.put_bytes(0, 30 + 2);
@@ -94,8 +94,8 @@ fn put_entry(entry: &Gossip, out: &mut Vec<u8>) {
     out.put_bytes(0, 4);
 }
 
-/// The only extension (`clusterMsgPingExt`): its length, its type 0, and a name that zeros fill up
-/// to a multiple of eight bytes.
+/// Appends the only extension (`clusterMsgPingExt`): its length, type 0, and the hostname
+/// zero-padded to a multiple of eight bytes.
 fn put_hostname(name: &str, out: &mut Vec<u8>) {
     let room = (name.len() + 1).next_multiple_of(8);
     out.put_u32((8 + room) as u32);
@@ -108,27 +108,27 @@ fn put_slots(slots: &SlotSet, out: &mut Vec<u8>) {
     slots.words().iter().for_each(|word| out.put_u64_le(*word));
 }
 
-/// Whether bytes may be those of a node.
+/// Whether `bytes` are consistent with the bus signature.
 pub fn is_bus(bytes: &[u8]) -> bool {
     bytes.iter().zip(SIGNATURE).all(|(byte, sign)| byte == sign)
 }
 
-/// What is compared of a message that a node has sent.
+/// The compared fields of a bus message that a node has sent.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Heard {
     pub kind: Kind,
-    /// All but the gossip, the state, the address and the offset.
+    /// All fields except the gossip, the state, the address and the offset, as text.
     pub text: String,
 }
 
 impl Heard {
-    /// The same of a simulated message.
+    /// Summarizes a simulated message.
     pub fn of(message: &Message) -> Heard {
         let bytes = encode(message);
         Heard::read(&mut &bytes[..]).expect("a whole message was written")
     }
 
-    /// Takes the first message off `bytes`, if it is there as a whole.
+    /// Consumes and summarizes the first message in `bytes`; `None` if it is incomplete.
     pub fn read(bytes: &mut &[u8]) -> Option<Heard> {
         let mut head = *bytes;
         if head.len() < 8 {
@@ -177,7 +177,7 @@ impl Heard {
     }
 }
 
-/// A node's name, or a dash.
+/// Reads a node ID; `-` if it is unset.
 fn name(rest: &mut &[u8]) -> String {
     let mut name = [0; 40];
     rest.copy_to_slice(&mut name);
@@ -187,7 +187,7 @@ fn name(rest: &mut &[u8]) -> String {
     }
 }
 
-/// Slots as runs.
+/// Reads a slot bitmap and formats it as ranges.
 fn slots(rest: &mut &[u8]) -> String {
     let bits = rest[..2_048].to_vec();
     rest.advance(bits.len());

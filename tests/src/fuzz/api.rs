@@ -1,4 +1,5 @@
-//! The HTTP interface of a served cluster, without a socket: a request is text, and so is fuzzed.
+//! Fuzz target for the HTTP API of a served cluster, without a socket. An input is a request as
+//! text.
 //!
 //! ```text
 //! POST /api/do
@@ -7,8 +8,8 @@
 //! {"line": "$ kill 7000"}
 //! ```
 //!
-//! The cluster goes on from one input to the next, as it does for real. Whatever is asked, an
-//! answer comes, and it is no internal error.
+//! The cluster keeps its state between inputs. Every request must get a response, and never an
+//! internal server error.
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::OnceLock;
@@ -52,7 +53,7 @@ fn served() -> &'static Served {
     })
 }
 
-/// The request that a text means; `None` if it is none.
+/// Parses an input into a request; `None` if it is malformed.
 fn request(input: &[u8]) -> Option<Request<Body>> {
     let end = input.windows(2).position(|two| two == b"\n\n").unwrap_or(input.len());
     let head = str::from_utf8(&input[..end]).ok()?;
@@ -71,7 +72,7 @@ fn request(input: &[u8]) -> Option<Request<Body>> {
     request.body(Body::from(input.get(end + 2..).unwrap_or_default().to_vec())).ok()
 }
 
-/// The target.
+/// Sends one fuzz input to the HTTP router and checks the response.
 pub fn feed(input: &[u8]) {
     let Some(request) = request(input) else { return };
     let served = served();

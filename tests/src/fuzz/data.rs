@@ -1,7 +1,7 @@
-//! Commands on keys, and the values that they read from dumps: a line to each call.
+//! Fuzz target for data commands and DUMP payloads. Each input line is one command.
 //!
-//! RESTORE gets the right footer for whatever payload it is given, so that the bytes before it are
-//! read. What is stored in the end must survive a dump: restored, it is the same value.
+//! RESTORE payloads get a valid footer, so that their contents are parsed. At the end, every stored
+//! value must round-trip through DUMP and RESTORE.
 
 use bytes::{Bytes, BytesMut};
 use hashslot_core::data::{
@@ -10,11 +10,11 @@ use hashslot_core::data::{
 };
 use hashslot_core::words::{Time, split_bytes};
 
-/// Commands that make a string as long as they are told, and where they may still write.
+/// Commands that grow a string to a given offset. They are skipped if an argument exceeds `FAR`.
 const FAR_WRITERS: [&[u8]; 3] = [b"setrange", b"setbit", b"bitfield"];
 const FAR: u64 = 10_000_000;
 
-/// The target.
+/// Runs one fuzz input as commands on an empty keyspace.
 pub fn feed(input: &[u8]) {
     let mut keyspace = Keyspace::new();
     for line in input.split(|&byte| byte == b'\n') {

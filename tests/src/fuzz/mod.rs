@@ -1,8 +1,7 @@
-//! What is fuzzed: bytes from strangers, in process.
+//! In-process fuzz targets for untrusted input.
 //!
-//! Each target is a function of bytes that must neither panic nor hang, whatever the bytes are. The
-//! fuzzer (`tests/fuzz`) looks for bytes that reach new code; what it has found worth keeping is in
-//! `tests/corpus`, and a test feeds all of it to the targets once more.
+//! Each target takes bytes and must neither panic nor hang. The fuzzer searches for inputs that
+//! reach new code. Those worth keeping are stored in `tests/corpus`, which a test replays.
 
 pub mod api;
 pub mod data;
@@ -15,14 +14,14 @@ use std::path::PathBuf;
 
 use crate::binary::root;
 
-/// A target by its name.
+/// A fuzz target: its name and its function.
 pub type Target = (&'static str, fn(&[u8]));
 
-/// All targets.
+/// All fuzz targets.
 pub const TARGETS: &[Target] =
     &[("resp", resp::feed), ("data", data::feed), ("record", record::feed), ("api", api::feed)];
 
-/// The kept inputs of a target, by their names.
+/// The stored inputs of a target with their paths, sorted by path.
 pub fn corpus(target: &str) -> Vec<(PathBuf, Vec<u8>)> {
     let folder = root().join("tests/corpus").join(target);
     let entries = fs::read_dir(&folder).expect("each target has a corpus");

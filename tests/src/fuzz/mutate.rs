@@ -1,8 +1,8 @@
-//! Inputs made of kept ones by chance, for machines without a fuzzer: one seed, one input.
+//! Seeded mutation of corpus inputs, for machines without a fuzzer. Each seed gives one input.
 
 use hashslot_core::words::Dice;
 
-/// What parsers care for.
+/// A dictionary of tokens that matter to the parsers.
 const TOKENS: &[&[u8]] = &[
     b"\r\n",
     b"*",
@@ -32,7 +32,7 @@ const TOKENS: &[&[u8]] = &[
 const CHANGES_MAX: u64 = 6;
 const LENGTH_MAX: usize = 4_096;
 
-/// An input that comes of one of these by a few changes.
+/// Picks one of `inputs` and applies a few random mutations.
 pub fn mutate(inputs: &[Vec<u8>], seed: u64) -> Vec<u8> {
     let mut dice = Dice::new(seed, "mutations", 0);
     let mut input = pick(inputs, &mut dice).clone();

@@ -1,16 +1,16 @@
-//! Record files and saved runs: a text that anybody may hand over.
+//! Fuzz target for recordings and saved runs.
 //!
-//! A text that is none is refused with a place and a remedy. One that is played must come out the
-//! same once it is written and read again.
+//! An invalid text must be rejected with a position and a hint. A valid one must give the same
+//! digest after it is saved and loaded again.
 
 use std::str;
 
 use hashslot_core::world::Session;
 
-/// Longer texts only take longer.
+/// Longer inputs only slow the fuzzer down.
 const LENGTH_MAX: usize = 64 << 10;
 
-/// The target.
+/// Loads one fuzz input as a session file.
 pub fn feed(input: &[u8]) {
     let Ok(text) = str::from_utf8(input) else { return };
     if text.len() > LENGTH_MAX {

@@ -1,7 +1,7 @@
-//! The RESP input of a served node: whatever a program outside may send.
+//! Fuzz target for the RESP input that an external client sends to a served node.
 //!
-//! The first byte says into how large reads the rest is cut, so that a call may arrive in parts. A
-//! second client looks on: it subscribes before, and asks afterwards.
+//! The first byte sets the chunk size for the rest, so that a command may arrive in parts. A second
+//! client subscribes and monitors beforehand, and sends a PING afterwards.
 
 use std::sync::OnceLock;
 
@@ -13,10 +13,10 @@ use hashslot_core::world::{Level, News, Outside, Session, Setup};
 const STRANGER: ConnId = ConnId(0);
 const ONLOOKER: ConnId = ConnId(1);
 const PORT: u16 = 7_000;
-/// No input is answered with more than this, times its length, plus something.
+/// The maximum ratio of output bytes to input bytes, with 100 bytes added to the input.
 const GROWTH_MAX: usize = 100_000;
 
-/// A cluster that has formed and has a few keys.
+/// A formed cluster with a few keys and both clients connected.
 fn cluster() -> Session {
     static CLUSTER: OnceLock<Session> = OnceLock::new();
     let fresh = || {
@@ -37,7 +37,7 @@ enum Input<'a> {
     Close,
 }
 
-/// Does something a millisecond later; how many bytes came back.
+/// Delivers an input one millisecond later and returns the number of bytes sent back.
 fn send(session: &mut Session, conn: ConnId, input: Input) -> usize {
     let at = session.ends_at() + Span::from_millis(1);
     let port = Port::new(PORT).expect("it is a port");
@@ -55,12 +55,12 @@ fn send(session: &mut Session, conn: ConnId, input: Input) -> usize {
     .sum()
 }
 
-/// The target.
+/// Sends one fuzz input to a node and checks the amount of output.
 pub fn feed(input: &[u8]) {
     let Some((&size, bytes)) = input.split_first() else { return };
     let mut session = cluster();
     let mut received = 0;
-    // 0 is all at once.
+    // A size of 0 means a single chunk.
     let chunk = if size == 0 { bytes.len().max(1) } else { usize::from(size) };
     for part in bytes.chunks(chunk) {
         received += send(&mut session, STRANGER, Input::Bytes(part));

@@ -1,35 +1,35 @@
-//! What redis-cli shows, without what chance decides.
+//! Masks the nondeterministic parts of redis-cli's output.
 //!
-//! Chance gives ids, epochs, times and ports, decides which replica a master gets, and with the ids
-//! in which order nodes are listed. So nodes get names: a master `m` and its place among the ports,
-//! a replica `r` and its master's place. Neighbouring entries of one kind are sorted. What remains
-//! must be equal, character by character.
+//! Node IDs, epochs, times and ports are random, as are the assignment of replicas and the order in
+//! which nodes are listed. So nodes get names: a master is `m` plus its index among the ports, a
+//! replica `r` plus its master's index. Adjacent entries of the same kind are sorted. The rest must
+//! match exactly.
 
 use std::collections::BTreeMap;
 
-/// What redis-cli says before a line of dots.
+/// The line that redis-cli prints before its progress dots.
 const WAITING: &str = "Waiting for the cluster to join";
 const ID_LENGTH: usize = 40;
-/// As many digits of an id are shown in short.
+/// The length of an abbreviated node ID.
 const SHORT_ID_LENGTH: usize = 8;
 
-/// The nodes of a session, as told by what was shown in it.
+/// Stable names for the nodes of a session, learned from redis-cli's output.
 #[derive(Debug, Default)]
 pub struct Names {
-    /// The place of each port.
+    /// The node index of each port.
     places: BTreeMap<u16, u16>,
     ports_of_ids: BTreeMap<String, u16>,
     masters: BTreeMap<u16, String>,
 }
 
 impl Names {
-    /// The names of the nodes at these ports, in order of their places.
+    /// Creates the names for the nodes at `ports`, in index order.
     pub fn new(ports: &[u16]) -> Names {
         let places = ports.iter().enumerate().map(|(place, port)| (*port, place as u16));
         Names { places: places.collect(), ..Names::default() }
     }
 
-    /// Learns which id is at which port, and who replicates whom.
+    /// Learns node IDs and replica assignments from redis-cli's output.
     pub fn learn(&mut self, text: &str) {
         let text = without_colours(text);
         let mut last = None;
@@ -57,7 +57,7 @@ impl Names {
         }
     }
 
-    /// That a node has this id.
+    /// Records the ID of the node at `address`.
     pub fn learn_id(&mut self, id: &str, address: &str) {
         if let Some(port) = port_of(address).filter(|port| self.places.contains_key(port)) {
             self.ports_of_ids.insert(id.to_owned(), port);
@@ -87,18 +87,18 @@ impl Names {
         }
     }
 
-    /// The text with names and sorted entries.
+    /// Replaces nodes with their names, masks counters, and sorts unordered entries.
     pub fn mask(&self, text: &str) -> String {
         let text = without_colours(text);
         let mut lines: Vec<String> =
             text.lines().filter(|line| !is_left_out(line)).map(|line| self.line(line)).collect();
-        // Its line of dots may have none.
+        // The line of progress dots may be empty.
         lines.dedup_by(|line, before| line.is_empty() && before.starts_with(WAITING));
         sorted(lines).join("\n") + "\n"
     }
 
     fn line(&self, line: &str) -> String {
-        // Until chance rearranges them, nodes are taken in the order of their ports.
+        // In these lines nodes are still in port order, before roles are assigned at random.
         let is_in_order = line.starts_with("Adding replica ") || line.contains("--cluster create ");
         if let Some(at) = line.find(">>> Covering slot ") {
             let length = line[at..].find(" with ").unwrap_or(line.len() - at);
@@ -139,7 +139,7 @@ impl Names {
     }
 }
 
-/// How many bytes belong to one word: what may be an id, an address or a number.
+/// The byte length of the first token, which may be an ID, an address or a number.
 fn word_length(text: &str) -> usize {
     let is_part = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | ':' | '@');
     text.find(|c: char| !is_part(c)).map_or(text.len(), |end| match end {
@@ -156,13 +156,13 @@ fn port_of(address: &str) -> Option<u16> {
     address.strip_prefix("127.0.0.1:")?.parse().ok()
 }
 
-/// The dots that are shown while redis-cli waits, and the counters of messages.
+/// Whether a line is dropped: progress dots and message counters.
 fn is_left_out(line: &str) -> bool {
     let waits = !line.is_empty() && line.bytes().all(|byte| byte == b'.');
     waits || line.starts_with("cluster_stats_messages_")
 }
 
-/// Without epochs and times: those of CLUSTER NODES and of CLUSTER INFO.
+/// Masks the epochs and times in a CLUSTER NODES or CLUSTER INFO line.
 fn without_counters(line: &str) -> String {
     for name in ["cluster_current_epoch:", "cluster_my_epoch:"] {
         if line.starts_with(name) {
@@ -181,7 +181,7 @@ fn without_counters(line: &str) -> String {
     }
 }
 
-/// The text without the codes that colour it.
+/// Strips ANSI color codes.
 fn without_colours(text: &str) -> String {
     let mut plain = String::new();
     let mut rest = text;
@@ -192,12 +192,12 @@ fn without_colours(text: &str) -> String {
     plain + rest
 }
 
-/// What an entry is about; neighbours of one kind stand in no order.
+/// The kind of an output entry. Adjacent entries of the same kind are unordered.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Kind {
-    /// A node with indented lines below it.
+    /// A node header with indented detail lines.
     Node,
-    /// A line about one node, with what follows it.
+    /// A line about one node, with its continuation lines.
     Line(&'static str),
     Other,
 }
@@ -224,7 +224,7 @@ fn kind(line: &str) -> Kind {
     }
 }
 
-/// Whether a line belongs to the entry that has begun.
+/// Whether `line` continues the entry whose first line is `begun`.
 fn continues(begun: &str, line: &str) -> bool {
     let depth = |line: &str| line.len() - line.trim_start().len();
     match kind(begun) {
@@ -247,7 +247,7 @@ fn sorted(lines: Vec<String>) -> Vec<String> {
     for neighbours in neighbours {
         neighbours.sort_by(|one, other| one.1.cmp(&other.1));
     }
-    // Which of them had the empty line before the end is chance as well.
+    // Which reply is followed by the final empty line is random too.
     let kept = |(kind, mut entry): (Kind, Vec<String>)| {
         entry.retain(|line| kind != Kind::Line("reply") || !line.is_empty());
         entry

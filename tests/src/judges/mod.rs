@@ -1,14 +1,13 @@
-//! Programs that were written for the real server, and judge ours.
+//! Compatibility tests with unmodified Redis tools and client libraries.
 //!
-//! The problem: that we answer as Redis does is best said by those who do not know us. The idea: a
-//! *judge* is an unmodified program (redis-cli, a client library) that is given ports and nothing
-//! else. [`Servers`] are nodes at such ports, real ones or those of `hashslot serve --redis`; so
-//! each judge is tried on the real server too, and what fails there is no fault of ours.
+//! An unmodified program (redis-cli, a client library) is given only ports. [`Servers`] are the
+//! nodes at those ports, either real or from `hashslot serve --redis`. Each program also runs
+//! against real Redis, so that its own failures are not blamed on the simulator.
 //!
-//! - [`Servers`] starts nodes, kills and restarts them; `real`, `simulated` are the two sides.
-//! - [`redis_cli`] runs redis-cli and keeps what it shows; [`masks`] takes out of it what chance
-//!   decides.
-//! - [`program`] runs a client library's page of ordinary use and does what it asks for.
+//! - [`Servers`] starts, kills and restarts real or simulated nodes.
+//! - [`redis_cli`] runs redis-cli and captures its output; [`masks`] removes the nondeterministic
+//!   parts.
+//! - [`program`] runs a client library's test script and injects the faults that it requests.
 
 pub mod masks;
 pub mod program;
@@ -23,7 +22,7 @@ use std::process::Command;
 
 use crate::report::skip;
 
-/// Whether redis-cli 7.0 is here, said plainly if not.
+/// Whether redis-cli 7.0 is installed. Reports a skip if not.
 pub fn has_redis_cli() -> bool {
     let output = Command::new("redis-cli").arg("--version").output();
     let version = output.map(|output| String::from_utf8_lossy(&output.stdout).into_owned());

@@ -1,9 +1,9 @@
-//! A client library's page of ordinary use, run on a cluster.
+//! Runs a client library's test script against a cluster.
 //!
-//! The page is a program that is given ports. It can ask for what no client can do, by a line that
-//! begins with `@`: that a node dies, that its replica has succeeded it, that it comes back, that
-//! slots move. The wish is fulfilled while the page goes on, and a line `done` says so. Its last
-//! line is what it found, as JSON.
+//! The script gets the ports as arguments. It requests cluster actions with output lines that start
+//! with `@`: kill a node, wait for its failover, restart it, or reshard. The action runs while the
+//! script continues, and the input line `done` acknowledges it. The script's last line is its
+//! report as JSON.
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Write};
@@ -21,26 +21,26 @@ use crate::report::skip;
 
 const PATIENCE: Duration = Duration::from_secs(60);
 const POLL: Duration = Duration::from_millis(50);
-/// The three masters and their replicas.
+/// The cluster size: three masters and their replicas.
 pub const NODES: u16 = 6;
 
-/// What a page says at its end.
+/// The final report of a client script.
 #[derive(Debug, Deserialize)]
 pub struct Findings {
     pub client: String,
     pub checks: u32,
     pub failures: Vec<String>,
-    /// What was done under load, and what came of it.
+    /// The results of the load scenarios, by name.
     pub notes: BTreeMap<String, serde_json::Value>,
 }
 
-/// The interpreter of Python with redis-py; `None`, said plainly, if it is not here.
+/// The Python interpreter that has redis-py. Returns `None` and reports a skip if it is missing.
 pub fn python() -> Option<Command> {
     let path = root().join(".tools/clients-python/bin/python");
     program(path, "redis-py is not in .tools: .ci/setup conformance")
 }
 
-/// Node, with ioredis; `None`, said plainly, if it is not here.
+/// Node with ioredis. Returns `None` and reports a skip if ioredis is missing.
 pub fn node() -> Option<Command> {
     let modules = root().join(".tools/clients-node/node_modules");
     if !modules.join("ioredis").is_dir() {
@@ -52,7 +52,7 @@ pub fn node() -> Option<Command> {
     Some(command)
 }
 
-/// Go, with go-redis as Debian packs it; `None`, said plainly, if it is not here.
+/// `go run` with Debian's go-redis. Returns `None` and reports a skip if go-redis is missing.
 pub fn go() -> Option<Command> {
     let path = Path::new("/usr/share/gocode");
     if !path.join("src/gopkg.in/redis.v5").is_dir() {
@@ -72,12 +72,13 @@ fn program(path: PathBuf, otherwise: &str) -> Option<Command> {
     Some(Command::new(path))
 }
 
-/// Where a file of `tests/clients` is.
+/// The path of a file in `tests/clients`.
 pub fn page(file: &str) -> PathBuf {
     root().join("tests/clients").join(file)
 }
 
-/// Runs a file of `tests/clients` on a cluster, and fulfils its wishes.
+/// Runs a script of `tests/clients` against a cluster, performs the actions that it requests, and
+/// returns its report.
 pub fn run(mut command: Command, file: &str, servers: &mut Servers) -> Findings {
     let mut child = command
         .arg(page(file))
@@ -104,7 +105,7 @@ pub fn run(mut command: Command, file: &str, servers: &mut Servers) -> Findings 
     serde_json::from_str(&last).unwrap_or_else(|error| panic!("{file} said {last:?}: {error}"))
 }
 
-/// Does what a page asks for.
+/// Performs a requested action: `kill`, `restart`, `succeeded` or `reshard`.
 pub fn fulfil(wish: &str, servers: &mut Servers) {
     let words: Vec<&str> = wish.split(' ').collect();
     let port = |word: &str| word.parse().expect("a wish names ports");
@@ -120,7 +121,7 @@ pub fn fulfil(wish: &str, servers: &mut Servers) {
     }
 }
 
-/// Waits until all who live believe that the victim failed, and that all slots have owners again.
+/// Waits until all other nodes flag `victim` as failing and report all slots as served.
 fn wait_for_successor(servers: &Servers, victim: u16) {
     let begun = Instant::now();
     let others = || (0..NODES).filter(|index| *index != victim);
@@ -146,7 +147,7 @@ fn reshard(servers: &Servers, from: u16, to: u16, slots: &str) {
     assert!(shown.ends_with("[exit 0]\n"), "redis-cli could not reshard:\n{shown}");
 }
 
-/// Fails with what a page found to be wrong; tells what it did.
+/// Prints a script's report and asserts that it has no failures.
 pub fn judge(side: Side, findings: &Findings) {
     let Findings { client, checks, failures, notes } = findings;
     println!("{client}, {side:?}: {checks} checks");

@@ -7,7 +7,7 @@ use tempfile::TempDir;
 
 use super::Options;
 
-/// One process for each port. Dropping this ends them and removes their folder.
+/// One redis-server process per port. Dropping this kills them and removes their folder.
 pub struct RealNodes {
     processes: Vec<Option<Process>>,
     folder: TempDir,
@@ -32,7 +32,7 @@ impl RealNodes {
         nodes
     }
 
-    /// SIGKILL.
+    /// Kills a node with SIGKILL.
     pub fn kill(&mut self, index: u16) {
         self.processes[usize::from(index)] = None;
     }

@@ -1,4 +1,4 @@
-//! redis-cli as a person at a terminal uses it, and what it shows.
+//! Runs redis-cli with scripted input and captures its output.
 
 use std::io::{Read, Write};
 use std::process::{Child, ChildStdin, Command, Stdio};
@@ -6,33 +6,33 @@ use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// How long redis-cli may take.
+/// The maximum run time of redis-cli.
 const PATIENCE: Duration = Duration::from_secs(180);
 
-/// What is typed.
+/// The standard input of redis-cli.
 pub enum Input<'a> {
     None,
-    /// All of it at once, as from a file.
+    /// A text written all at once, as from a file.
     Text(&'a str),
-    /// Each line when what was shown since the last one ends with its question.
+    /// Pairs of (prompt, answer). Each answer is written once its prompt has appeared.
     Answers(&'a [(&'a str, &'a str)]),
 }
 
-/// Runs redis-cli to its end: the command, what was shown, errors, and the exit code, as the
-/// recorded transcripts have it.
+/// Runs redis-cli to completion. Returns the command line, stdout, stderr and exit code in the
+/// format of the recorded transcripts.
 pub fn run(args: &[&str], input: &Input) -> String {
     finish(start(Command::new("redis-cli"), args), args, input)
 }
 
-/// The same, but interrupted after a time, as those of its modes need that do not end.
+/// Runs redis-cli for `time`, then kills it and returns its stdout. For modes that never exit.
 pub fn run_for(args: &[&str], time: Duration) -> String {
-    // What is not for a terminal is kept in a buffer, which an interruption would lose.
+    // Piped output is block-buffered, and the kill would lose the buffer.
     let mut command = Command::new("stdbuf");
     command.args(["-oL", "redis-cli"]);
     let mut child = start(command, args);
     let output = read_all(child.stdout.take().expect("its output is piped"));
     thread::sleep(time);
-    // It may have ended by itself.
+    // The process may have exited already.
     let _ = child.kill();
     let _ = child.wait();
     String::from_utf8_lossy(&output.iter().flatten().collect::<Vec<u8>>()).into_owned()
@@ -72,7 +72,7 @@ fn finish(mut child: Child, args: &[&str], input: &Input) -> String {
             Ok(part) => shown.extend(part),
             Err(RecvTimeoutError::Disconnected) => break,
             Err(RecvTimeoutError::Timeout) => {
-                // It is told below that it did not end.
+                // The timeout is reported below through the missing exit code.
                 let _ = child.kill();
                 break;
             }
@@ -90,7 +90,7 @@ fn finish(mut child: Child, args: &[&str], input: &Input) -> String {
 }
 
 fn type_in(keys: &mut Option<ChildStdin>, text: &str) {
-    // A program that has ended reads nothing any more; its exit code tells.
+    // The write fails if the process has exited; its exit code reports that.
     let _ = keys.as_mut().expect("its input is open").write_all(text.as_bytes());
 }
 
@@ -107,7 +107,7 @@ fn wait_for(question: &str, output: &Receiver<Vec<u8>>, shown: &mut Vec<u8>) {
     }
 }
 
-/// Reads in a thread of its own until the end.
+/// Reads to EOF on a separate thread and forwards the chunks.
 fn read_all(mut from: impl Read + Send + 'static) -> Receiver<Vec<u8>> {
     let (sender, receiver) = mpsc::channel();
     thread::spawn(move || {

@@ -1,4 +1,4 @@
-//! Nodes at consecutive ports, of either side.
+//! Real or simulated nodes on consecutive ports.
 
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::thread;
@@ -14,27 +14,27 @@ use super::simulated::SimulatedNodes;
 use crate::live::program;
 use crate::ports;
 
-/// How long a node may take to answer, and a cluster to agree.
+/// The timeout for a node's reply and for a cluster to converge.
 const PATIENCE: Duration = Duration::from_secs(60);
-/// With these words a wait ends in which the nodes do not come to agree.
+/// The prefix of the panic message when a cluster does not converge.
 pub const NO_AGREEMENT: &str = "the nodes do not come to agree";
 const POLL: Duration = Duration::from_millis(50);
 
-/// Whose nodes they are.
+/// Whether nodes are real or simulated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Side {
     Real,
     Simulated,
 }
 
-/// What nodes are started with.
+/// The startup options of the nodes.
 #[derive(Clone, Debug)]
 pub struct Options {
     pub nodes: u16,
     pub node_timeout_ms: u32,
-    /// Further settings, as in redis.conf.
+    /// Extra settings, as in redis.conf.
     pub settings: Vec<(&'static str, String)>,
-    /// How much the simulator keeps of what happens: `off`, `facts` or `full`.
+    /// The simulator's trace level: `off`, `facts` or `full`.
     pub trace: &'static str,
 }
 
@@ -49,7 +49,7 @@ enum Nodes {
     Simulated(SimulatedNodes),
 }
 
-/// Nodes that know nobody at first.
+/// A group of cluster nodes, which start without knowing each other.
 pub struct Servers {
     nodes: Nodes,
     first_port: u16,
@@ -57,7 +57,8 @@ pub struct Servers {
 }
 
 impl Servers {
-    /// Starts them; `None`, said plainly, if there is no redis-server 7.0 for the real side.
+    /// Starts the nodes. Returns `None` and reports a skip if the real side needs a missing
+    /// redis-server 7.0.
     pub fn start(side: Side, options: &Options) -> Option<Servers> {
         let first_port = ports::take(options.nodes);
         let nodes = match side {
@@ -71,14 +72,15 @@ impl Servers {
         Some(servers)
     }
 
-    /// The same, founded with redis-cli as a cluster with so many replicas for each master.
+    /// Starts the nodes and creates a cluster with redis-cli, with `replicas` replicas per master.
     pub fn cluster(side: Side, options: &Options, replicas: u16) -> Option<Servers> {
         let servers = Servers::start(side, options)?;
         servers.create(options.nodes, replicas);
         Some(servers)
     }
 
-    /// Founds a cluster of the first so many nodes.
+    /// Creates a cluster from the first `nodes` nodes, waits until it settles, and returns
+    /// redis-cli's output.
     pub fn create(&self, nodes: u16, replicas: u16) -> String {
         let addresses: Vec<String> = (0..nodes).map(|index| self.address(index)).collect();
         let replicas = replicas.to_string();
@@ -99,13 +101,13 @@ impl Servers {
         (0..self.count).map(|index| self.port(index)).collect()
     }
 
-    /// Which node has this port.
+    /// The index of the node with this port.
     pub fn index_of(&self, port: u16) -> u16 {
         let index = port.checked_sub(self.first_port).filter(|index| *index < self.count);
         index.unwrap_or_else(|| panic!("no node has the port {port}"))
     }
 
-    /// Such as `127.0.0.1:17000`.
+    /// The address of a node, such as `127.0.0.1:17000`.
     pub fn address(&self, index: u16) -> String {
         format!("127.0.0.1:{}", self.port(index))
     }
@@ -115,13 +117,13 @@ impl Servers {
         Connection::open(place, PATIENCE).unwrap_or_else(|error| panic!("{place}: {error}"))
     }
 
-    /// What a node answers to one call on a connection of its own.
+    /// Sends a command to a node on a new connection and returns the reply.
     pub fn say(&self, index: u16, words: &[&str]) -> Reply {
         let answer = self.connect(index).say(words);
         answer.unwrap_or_else(|error| panic!("{words:?} at {}: {error}", self.address(index)))
     }
 
-    /// The same, where the answer is a text.
+    /// Sends a command to a node and returns its string reply; panics on any other reply.
     pub fn text(&self, index: u16, words: &[&str]) -> String {
         match self.say(index, words) {
             Reply::Bulk(text) => String::from_utf8_lossy(&text).into_owned(),
@@ -139,7 +141,7 @@ impl Servers {
         Topology::parse(&self.text(index, &["CLUSTER", "NODES"])).expect("it lists nodes")
     }
 
-    /// The place of the node that says that it owns a key's slot.
+    /// The index of the node that claims the key's slot.
     pub fn owner(&self, key: &str) -> u16 {
         let slot = slot_of_key(key.as_bytes());
         let owns = |index: &u16| {
@@ -165,7 +167,7 @@ impl Servers {
         }
     }
 
-    /// The process that simulates them, if they are simulated.
+    /// The simulator process; `None` for real nodes.
     pub fn simulated(&self) -> Option<&SimulatedNodes> {
         match &self.nodes {
             Nodes::Real(_) => None,
@@ -173,7 +175,8 @@ impl Servers {
         }
     }
 
-    /// Waits until the first so many nodes agree, serve, and their replicas are connected.
+    /// Waits until the first `nodes` nodes agree, report `cluster_state:ok`, and have their
+    /// replication links up.
     pub fn wait_until_settled(&self, nodes: u16) {
         let begun = Instant::now();
         while !self.is_settled(nodes) {
@@ -182,7 +185,7 @@ impl Servers {
         }
     }
 
-    /// What each node says of the cluster.
+    /// Dumps each node's view of the cluster, for error messages.
     fn beliefs(&self, nodes: u16) -> String {
         let asked = [["CLUSTER", "NODES"], ["CLUSTER", "INFO"], ["INFO", "replication"]];
         let said = |index| asked.map(|words| self.text(index, &words)).join("\n");

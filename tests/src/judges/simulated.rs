@@ -1,4 +1,4 @@
-//! The nodes of `hashslot serve --redis`, one process for all.
+//! Simulated nodes in one `hashslot serve --redis` process.
 
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Stdio};
@@ -7,7 +7,7 @@ use std::thread;
 use super::Options;
 use crate::binary;
 
-/// A running server; it ends when this is dropped.
+/// A running `hashslot serve --redis`, killed on drop.
 pub struct SimulatedNodes {
     child: Child,
     url: String,
@@ -36,7 +36,7 @@ impl SimulatedNodes {
                 line.split_whitespace().find(|word| word.starts_with("http://")).map(str::to_owned)
             })
             .expect("it says where the page is");
-        // What else it says is read, so that it never waits for a reader.
+        // Drain stdout so that the server never blocks on it.
         thread::spawn(move || lines.map_while(Result::ok).for_each(drop));
         SimulatedNodes { child, url, first_port }
     }
@@ -49,17 +49,17 @@ impl SimulatedNodes {
         self.act(&format!("$ restart {}", self.first_port + index));
     }
 
-    /// The process of the server.
+    /// The PID of the server.
     pub fn pid(&self) -> u32 {
         self.child.id()
     }
 
-    /// Where its page and its API are.
+    /// The base URL of the web app and the HTTP API.
     pub fn url(&self) -> &str {
         &self.url
     }
 
-    /// Has a line done, by the command that is for it.
+    /// Runs a script line through `hashslot ctl do`.
     pub fn act(&self, line: &str) {
         let output = Command::new(binary())
             .args(["ctl", "do", line, "--at", &self.url])
@@ -76,7 +76,7 @@ impl SimulatedNodes {
 
 impl Drop for SimulatedNodes {
     fn drop(&mut self) {
-        // It may be gone already.
+        // The process may have exited already.
         let _ = self.child.kill();
         let _ = self.child.wait();
     }

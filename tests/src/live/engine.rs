@@ -1,6 +1,6 @@
-//! A Docker engine, and an image made of the redis-server that is installed here.
+//! Access to Docker for tests, with an image built from the locally installed redis-server.
 //!
-//! So no registry is needed, and both targets run the same program.
+//! No registry is needed, and both targets run the same binary.
 
 use std::collections::{BTreeSet, HashMap};
 use std::fs;
@@ -22,22 +22,24 @@ use tokio::runtime::{Builder, Runtime};
 use super::program;
 use crate::report::{retried, skip};
 
-/// What the image is called: it is kept from one run of the tests to the next.
+/// The name of the test image, which is reused between test runs.
 pub fn image() -> String {
     let program = program();
     let version = program.as_ref().map_or("none", |program| program.version());
     format!("hashslot-tests-redis:{version}")
 }
 
-/// The engine of this machine, with an image; `None`, said plainly, if there is none.
+/// Connects to Docker and builds the test image if needed. Returns `None` and reports a skip if
+/// Docker is not available.
 pub fn docker() -> Option<Docker> {
     engine(&image(), &[])
 }
 
-/// What the scripts of `hashslot export` need besides a server.
+/// The programs that the scripts of `hashslot export` need besides the server.
 const TOOLS: [&str; 9] = ["redis-cli", "sh", "cat", "seq", "sed", "grep", "tr", "sleep", "cut"];
 
-/// The same, whose image has a shell as the official one has; and what the image is called.
+/// Connects to Docker with an image that has a shell, like the official one. Also returns the
+/// image's name.
 pub fn docker_with_shell() -> Option<(Docker, String)> {
     let image = image().replace("redis:", "redis-shell:");
     Some((engine(&image, &TOOLS)?, image))
@@ -62,7 +64,7 @@ fn engine(image: &str, tools: &[&str]) -> Option<Docker> {
     Some(docker)
 }
 
-/// An archive of programs and of the libraries that they need.
+/// Builds a tar archive of programs and their shared libraries.
 fn pack<'a>(programs: impl Iterator<Item = &'a Path>) -> io::Result<Vec<u8>> {
     let mut archive = tar::Builder::new(Vec::new());
     let mut libraries = BTreeSet::new();
@@ -82,7 +84,7 @@ fn pack<'a>(programs: impl Iterator<Item = &'a Path>) -> io::Result<Vec<u8>> {
     archive.into_inner()
 }
 
-/// The file behind the name of a program.
+/// Resolves a program name to its file.
 fn find(program: &Path) -> io::Result<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let folders = std::env::split_paths(&path).map(|folder| folder.join(program));
@@ -90,11 +92,11 @@ fn find(program: &Path) -> io::Result<PathBuf> {
     fs::canonicalize(found.ok_or(io::ErrorKind::NotFound)?)
 }
 
-/// How often an engine is asked for a container, and what passes in between.
+/// The number of retries for creating a container, and the pause between them.
 const TRIES: usize = 5;
 const PAUSE: Duration = Duration::from_secs(1);
 
-/// What the engine has, asked beside the adapter that is tested.
+/// A separate Docker client that inspects the daemon's state independently of the code under test.
 pub struct Witness {
     api: bollard::Docker,
     runtime: Runtime,
@@ -113,7 +115,7 @@ impl Witness {
         Witness { api, runtime }
     }
 
-    /// The names of all containers and networks, with who owns them.
+    /// The name and `hashslot.owner` label of every container and network.
     pub fn everything(&self) -> Vec<(String, String)> {
         let options = ListContainersOptionsBuilder::default().all(true).build();
         let containers = self.run(self.api.list_containers(Some(options)));
@@ -130,14 +132,14 @@ impl Witness {
         containers.chain(networks).collect()
     }
 
-    /// The names of all that a process has made.
+    /// The names of the containers and networks created by the process `pid`.
     pub fn made_by(&self, pid: u32) -> Vec<String> {
         let owner = format!("/{pid}/");
         let all = self.everything().into_iter();
         all.filter(|(_, whose)| whose.contains(&owner)).map(|(name, _)| name).collect()
     }
 
-    /// A container that somebody else has made; it does not run.
+    /// Creates a stopped container that hashslot does not own.
     pub fn make_foreign(&self, name: &str, labels: &[(&str, &str)]) {
         self.remove_foreign(name);
         let labels = labels.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
@@ -151,7 +153,7 @@ impl Witness {
             let options = CreateContainerOptionsBuilder::default().name(name).build();
             self.runtime.block_on(self.api.create_container(Some(options), body.clone()))
         };
-        // An engine that makes and removes other containers at this moment may refuse.
+        // The daemon may reject the request while it creates or removes other containers.
         let mut made = create();
         for _ in 0..TRIES {
             if let Err(error) = &made {
@@ -169,7 +171,7 @@ impl Witness {
 
     pub fn remove_foreign(&self, name: &str) {
         let options = RemoveContainerOptionsBuilder::default().force(true).build();
-        // It is there only if an earlier test was ended.
+        // The container may not exist.
         let _ = self.runtime.block_on(self.api.remove_container(name, Some(options)));
     }
 

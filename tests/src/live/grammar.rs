@@ -1,9 +1,8 @@
-//! Calls at random to the nodes of a cluster: every command that is known, mostly right.
+//! Generates random commands for the nodes of a cluster: all known commands, mostly valid.
 //!
-//! A command's usage is its grammar, as for the data commands (`real/calls.rs`). What its words may
-//! stand for depends on the node that is asked: most keys are its own, some are on their way to
-//! another node, and now and then one is somebody else's. A call may be made wrong: a word too many
-//! or too few, or an odd one.
+//! A command's usage string is its grammar, as for the data commands. Argument values depend on the
+//! target node: most keys are its own, some are in a migrating slot, and a few belong to another
+//! node. A command may be corrupted with an extra, a missing or an odd argument.
 
 use bytes::Bytes;
 use hashslot_core::data::{Group, Spec};
@@ -12,28 +11,28 @@ use hashslot_core::words::Dice;
 
 use crate::real::usage::{Part, parts_of};
 
-/// Tags in the slots that each node has to do with, by the node's place.
+/// Hash tags of the slots that each node serves or imports, by node index.
 pub type Tags = Vec<Vec<String>>;
 
-/// A command and how it is written.
+/// A command and its usage.
 struct Command {
-    /// As in the table: `cluster|nodes`.
+    /// The command-table name, such as `cluster|nodes`.
     name: &'static str,
     usage: &'static str,
     parts: Vec<Part>,
 }
 
-/// Makes calls.
+/// A generator of random cluster commands.
 pub struct Grammar {
     commands: Vec<Command>,
     tags: Tags,
     ids: Vec<String>,
-    /// Calls for which a usage is no recipe, each with the place of its node.
+    /// Handwritten commands that the usage grammar cannot produce, each with its node index.
     recipes: Vec<(usize, Vec<Bytes>)>,
 }
 
-/// Commands that end a connection, let time pass, tear the stage down, or show another machine;
-/// what of them is refused is tried all the same.
+/// Commands that would close a connection, block, change the topology or show host details. They
+/// are generated only with invalid arguments, or from recipes.
 pub const ONLY_WRONG: &[&str] = &[
     "cluster|meet",
     "cluster|forget",
@@ -68,8 +67,8 @@ pub const ONLY_WRONG: &[&str] = &[
     "restore-asking",
 ];
 
-/// Commands that are left out: a connection that has sent one gets what it has not asked for, or
-/// ends; or a child process is at work for a while.
+/// Commands that are never generated: they cause unsolicited replies, close the connection, or
+/// start a child process.
 pub const LEFT_OUT: &[&str] = &[
     "subscribe",
     "psubscribe",
@@ -90,8 +89,8 @@ pub const LEFT_OUT: &[&str] = &[
     "shutdown",
 ];
 
-/// Groups whose commands are left out, too: what they answer does not depend on other nodes, and
-/// `tests/e2e/redis` compares it beside one server.
+/// Command groups that are skipped because their replies do not depend on other nodes. The
+/// single-server tests compare them.
 const COMPARED_ALONE: &[Group] = &[
     Group::List,
     Group::Set,
@@ -102,7 +101,7 @@ const COMPARED_ALONE: &[Group] = &[
     Group::HyperLogLog,
     Group::Geo,
 ];
-/// The same of single commands.
+/// Individual commands that are skipped because the single-server tests compare them.
 const ALSO_COMPARED_ALONE: &[&str] = &[
     "sort",
     "sort_ro",
@@ -178,23 +177,23 @@ impl Grammar {
         Grammar { commands: commands.collect(), tags, ids, recipes }
     }
 
-    /// The names of all commands that are tried.
+    /// The names of all commands that can be generated.
     pub fn names(&self) -> impl Iterator<Item = &'static str> + '_ {
         self.commands.iter().map(|command| command.name)
     }
 
-    /// A call to the node of this place.
+    /// Generates a random command for the node with this index.
     pub fn call(&self, node: usize, dice: &mut Dice) -> Vec<Bytes> {
         let command = &self.commands[dice.below(self.commands.len() as u64) as usize];
         self.call_of(command, node, dice)
     }
 
-    /// A call that is written out, and the place of the node that it goes to.
+    /// Picks a handwritten command, with the index of its node.
     pub fn recipe(&self, dice: &mut Dice) -> (usize, Vec<Bytes>) {
         pick(&self.recipes, dice).clone()
     }
 
-    /// A call of this command.
+    /// Generates the command `name` with random arguments.
     pub fn call_named(&self, name: &str, node: usize, dice: &mut Dice) -> Vec<Bytes> {
         let command = self.commands.iter().find(|command| command.name == name);
         self.call_of(command.expect("it is a command that is tried"), node, dice)
@@ -215,7 +214,7 @@ impl Grammar {
         call
     }
 
-    /// A tag whose slot is, most of the time, one that this node has to do with.
+    /// Picks a hash tag, usually one of this node's.
     fn tag(&self, node: usize, dice: &mut Dice) -> String {
         let node = match dice.below(30) {
             0 => dice.below(self.tags.len() as u64) as usize,
@@ -273,12 +272,12 @@ fn any_case(word: &str, dice: &mut Dice) -> Bytes {
     }
 }
 
-/// Makes a call wrong, more likely than not; surely, by a number of words that cannot be, if it
-/// must not be right.
+/// Corrupts a command's arguments, which usually makes it invalid. With `surely` it uses an invalid
+/// argument count.
 fn spoil(call: &mut Vec<Bytes>, command: &Command, surely: bool, dice: &mut Dice) {
     let odd = |dice: &mut Dice| Bytes::from_static(pick(ODD, dice).as_bytes());
     if surely {
-        // Without a word it may be right if it needs none; an odd one is never right.
+        // A command that needs no arguments would be valid now, so add an odd one.
         call.truncate(command.name.matches('|').count() + 1);
         let needs_none = command.usage.is_empty() || command.usage.starts_with('[');
         if needs_none || dice.below(2) == 0 {

@@ -1,7 +1,7 @@
-//! A real cluster beside the simulated one, for tests.
+//! Support for tests that compare a real cluster with the simulated one.
 //!
-//! Where redis-server 7.0 is not installed, tests say so and pass; where paths cannot be cut, those
-//! that need it do. Not so with `CI=true`.
+//! Tests report a skip and pass if redis-server 7.0 is not installed, or if they need network
+//! partitions and those are unavailable. With `CI=true` they fail instead.
 
 pub mod engine;
 pub mod grammar;
@@ -18,7 +18,7 @@ use hashslot_core::node::Version;
 use crate::real::version;
 use crate::report::skip;
 
-/// The redis-server of this machine; `None`, said plainly, if there is none of 7.0.
+/// The installed redis-server. Returns `None` and reports a skip if it is missing or not 7.0.
 pub fn program() -> Option<Program> {
     match Program::find(Version::default()) {
         Ok(program) => Some(program),
@@ -29,7 +29,7 @@ pub fn program() -> Option<Program> {
     }
 }
 
-/// The real server of a version; `None`, said plainly, if it is not here.
+/// The real server of this version. Returns `None` and reports a skip if it is missing.
 pub fn program_of(version: Version) -> Option<Program> {
     if version == Version::default() {
         return program();
@@ -43,7 +43,8 @@ pub fn program_of(version: Version) -> Option<Program> {
     }
 }
 
-/// Whether paths can be cut here, said plainly if not.
+/// Whether network partitions can be injected, which needs nftables and root. Reports a skip if
+/// not.
 pub fn can_cut() -> bool {
     let path = format!("{}:/usr/sbin:/sbin", std::env::var("PATH").unwrap_or_default());
     let listed = Command::new("nft").args(["list", "tables"]).env("PATH", path).output();

@@ -1,4 +1,4 @@
-//! A real cluster and a simulated one that get the same steps.
+//! A real and a simulated cluster that run the same steps.
 
 use hashslot::compare::{Said, simulate};
 use hashslot::live::{Cluster, Noted, Persistence, Program};
@@ -6,7 +6,7 @@ use hashslot_core::words::Span;
 use hashslot_core::world::step::Step;
 use hashslot_core::world::{Level, Setup, Trace, World};
 
-/// Both clusters.
+/// A real and a simulated cluster with the same setup.
 pub struct Pair {
     pub real: Cluster,
     pub simulated: World,
@@ -14,7 +14,7 @@ pub struct Pair {
 }
 
 impl Pair {
-    /// Two clusters of one setup. Real nodes get these settings on top, as in redis.conf.
+    /// Starts both clusters. The real nodes also get `settings`, as in redis.conf.
     pub fn start(program: &Program, setup: &Setup, settings: &[(&str, &str)]) -> Pair {
         let real = Cluster::with_settings(program, setup, Persistence::Keep, settings);
         let real = real.unwrap_or_else(|trouble| panic!("{trouble}"));
@@ -22,19 +22,20 @@ impl Pair {
         Pair { real, simulated, trace: Trace::new(Level::Facts) }
     }
 
-    /// Does a step on both: what is said to whom has asked, by the real one first.
+    /// Applies a step to both clusters and returns the client output of each, the real one first.
     pub fn both(&mut self, step: &Step) -> [Vec<Said>; 2] {
         let simulated = simulate(&mut self.simulated, &mut self.trace, step);
         [apply_to_real(&mut self.real, step), simulated].map(without_pushes)
     }
 
-    /// Lets time pass on both.
+    /// Runs both clusters for a duration.
     pub fn let_pass(&mut self, span: Span) {
         self.both(&Step::Run(span));
     }
 }
 
-/// Does a step on a real cluster; what its clients report, or the refusal.
+/// Applies a step to a real cluster and returns its client output, plus the error if the step is
+/// rejected.
 pub fn apply_to_real(cluster: &mut Cluster, step: &Step) -> Vec<Said> {
     let (noted, verdict) = cluster.apply(step);
     let said = |noted: Noted| Said::of(noted.client, &noted.note);

@@ -1,7 +1,7 @@
-//! Plays a transcript on the simulator or on a real cluster, and compares two such plays.
+//! Runs a transcript on the simulator or on a real cluster, and compares the two outputs.
 //!
-//! The play of the real cluster is kept in `tests/recordings/transcripts`, so `make test` compares
-//! the simulator with it without a server.
+//! The real cluster's output is recorded in `tests/recordings/transcripts`, so `make test` can
+//! compare the simulator with it without a server.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -25,7 +25,7 @@ pub struct Observed {
     pub output: String,
 }
 
-/// Plays a transcript on the simulator.
+/// Runs a transcript on the simulator.
 pub fn simulated(transcript: &Transcript) -> Vec<Observed> {
     let mut side = (World::formed(transcript.stage.clone()), Trace::new(Level::Facts));
     let mut logs = Logs::default();
@@ -36,7 +36,7 @@ pub fn simulated(transcript: &Transcript) -> Vec<Observed> {
     transcript.items.iter().map(|item| play(&item.what)).collect()
 }
 
-/// Plays a transcript on a fresh real cluster, with the node ids of the simulated play.
+/// Runs a transcript on a fresh real cluster, using the node IDs of the simulated run.
 pub fn real(program: &Program, transcript: &Transcript, simulated: &[Observed]) -> Vec<Observed> {
     let cluster = Cluster::with_settings(program, &transcript.stage, Persistence::Keep, &[]);
     let mut cluster = cluster.unwrap_or_else(|trouble| panic!("{trouble}"));
@@ -53,7 +53,7 @@ pub fn real(program: &Program, transcript: &Transcript, simulated: &[Observed]) 
         .collect()
 }
 
-/// The items that differ without a mark, and those that are marked but equal.
+/// Describes the items that differ without being marked, and those that are marked but equal.
 pub fn problems(transcript: &Transcript, real: &[Observed], simulated: &[Observed]) -> Vec<String> {
     let name = &transcript.name;
     if !real.iter().map(|it| &it.step).eq(simulated.iter().map(|it| &it.step)) {
@@ -80,7 +80,7 @@ fn recording_path(transcript: &Transcript) -> PathBuf {
     root().join(format!("tests/recordings/transcripts/{}.jsonl", transcript.name))
 }
 
-/// The recorded play of the real cluster.
+/// Reads the recorded output of the real cluster.
 pub fn read_recording(transcript: &Transcript) -> Vec<Observed> {
     let text = fs::read_to_string(recording_path(transcript));
     let text = text.unwrap_or_else(|_| panic!("record {}: make conformance", transcript.name));
@@ -92,7 +92,7 @@ pub fn write_recording(transcript: &Transcript, real: &[Observed]) {
     fs::write(recording_path(transcript), lines.collect::<String>()).expect("it can be written");
 }
 
-/// A real or a simulated cluster. Texts are in the names of the script.
+/// A real or a simulated cluster. Its texts use the script's addresses and node IDs.
 trait Side {
     fn apply(&mut self, step: &Step) -> Vec<Said>;
     /// The messages of a node's log, without their time stamps.
@@ -159,19 +159,20 @@ fn with_ids(text: &str, world: &World) -> String {
     out + rest
 }
 
-/// What is said of a step, masked and on the wire, a line for each.
+/// Formats a step's client output as masked RESP, one line per item.
 pub fn shown(step: &Step, said: Vec<Said>) -> String {
     let call = call_of(step);
     let lines: Vec<String> = said.into_iter().map(|one| one.shown(call)).collect();
     lines.join("\n")
 }
 
-/// How many lines of each node's log have been seen.
+/// The number of log lines already seen, per node.
 #[derive(Default)]
 struct Logs(BTreeMap<Port, usize>);
 
 impl Logs {
-    /// The kinds of lines logged since the last call. The first call only sets the start.
+    /// The kinds of lines logged since the last call, sorted. The first call only sets the starting
+    /// point.
     fn new_lines(&mut self, side: &impl Side, port: Port) -> String {
         let mut kinds: Vec<String> = side.log(port).iter().filter_map(|it| kind_of(it)).collect();
         let seen = self.0.insert(port, kinds.len()).unwrap_or(usize::MAX);

@@ -1,9 +1,9 @@
-//! Scripts at random on a real cluster and on a simulated one.
+//! Runs random command scripts on a real and a simulated cluster.
 //!
-//! Six nodes, five connections, one slot on its way from 7000 to 7001, one replica that is read
-//! from. Each script begins on the same stage: the simulated one is a copy of a world that nobody
-//! has touched, the real one is swept. Simulated time follows real time, and simulated messages
-//! take none, so that neither side is ahead.
+//! There are six nodes, five connections, one slot migrating from 7000 to 7001, and one replica
+//! that serves reads. Each script starts from the same state: the simulated world is cloned from a
+//! pristine one, and the real cluster is reset. Simulated time follows real time and simulated
+//! messages have no latency, so that neither side is ahead.
 
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
@@ -19,36 +19,36 @@ use hashslot_core::world::{Level, Setup, Trace, World};
 
 use super::grammar::{Grammar, Tags};
 
-/// The connections of a script: each one's name, and the place of its node.
+/// The connections of a script, as (name, node index).
 pub const CONNECTIONS: [(&str, usize); 5] =
     [("a", 0), ("b", 0), ("c", 1), ("d", 2), ("replica", 3)];
 const REPLICA: usize = 4;
 const PATIENCE: Duration = Duration::from_secs(10);
-/// How far the clocks of both may be apart where a reply tells of them, in ms.
+/// The allowed difference between the two clocks in TTL replies, in ms.
 const TOLERANCE_MS: u64 = 2_000;
-/// A slot of 7000 that may be given up and taken.
+/// A slot of 7000 that scripts may remove and add.
 const SPARE_SLOT: &str = "100";
 /// The settings that a script may change, with their defaults.
 const SETTINGS: [(&str, &str); 2] =
     [("cluster-allow-reads-when-down", "no"), ("cluster-require-full-coverage", "yes")];
 
-/// A call on a connection.
+/// A command and the connection that sends it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Sent {
-    /// The connection's place in [`CONNECTIONS`].
+    /// The connection's index in [`CONNECTIONS`].
     pub by: usize,
     pub call: Vec<Bytes>,
 }
 
 impl Sent {
-    /// As a line of a transcript.
+    /// Formats the command as a transcript line.
     pub fn line(&self) -> String {
         let words: Vec<String> = self.call.iter().map(|word| quote_arg(word)).collect();
         format!("{}> {}", CONNECTIONS[self.by].0, words.join(" "))
     }
 }
 
-/// Both stages.
+/// A real and a simulated cluster that are reset before each script.
 pub struct Stage {
     real: Cluster,
     untouched: World,
@@ -56,24 +56,24 @@ pub struct Stage {
     tags: Tags,
 }
 
-/// A difference: the place in the script, and both replies.
+/// A difference: the command's index in the script, and both replies.
 pub struct Found {
     pub at: usize,
     pub real: String,
     pub simulated: String,
 }
 
-/// How a slot changes while a transaction is queued.
+/// A change of a slot's state between MULTI and EXEC.
 pub struct SlotChange {
-    /// Where the transaction's keys are.
+    /// The location of the transaction's keys.
     keys: Keys,
-    /// What is done before it to the first of its two keys.
+    /// The command applied to the first of the two keys before the transaction.
     before: &'static str,
     change: &'static str,
     back: &'static str,
 }
 
-/// Whether keys are in the slot that changes.
+/// Whether the keys are in the slot that changes.
 enum Keys {
     InIt,
     Elsewhere,
@@ -114,7 +114,7 @@ impl Stage {
         setup.config.node_timeout_ms = 5_000;
         let real = Cluster::with_settings(program, &setup, Persistence::Keep, &[]);
         let real = real.unwrap_or_else(|trouble| panic!("{trouble}"));
-        // Both clocks show the same at the moment from which time is counted.
+        // Align both clocks at the origin of the run.
         let origin = World::formed(setup.clone()).origin();
         let (now, begun) = (SystemTime::now(), Instant::now());
         let now = now.duration_since(UNIX_EPOCH).expect("it is after 1970");
@@ -125,15 +125,15 @@ impl Stage {
         stage
     }
 
-    /// What may be asked of this stage.
+    /// Builds the command generator for these clusters.
     pub fn grammar(&mut self) -> Grammar {
         let ids: Vec<String> = (0..4).map(|place| self.id(place)).collect();
         let recipes = self.recipes(&ids);
         Grammar::new(self.tags.clone(), ids, recipes)
     }
 
-    /// What every script begins with: a slot on its way with keys on both sides, and a replica that
-    /// may be read from.
+    /// The commands that start every script: they open a migrating slot with keys on both sides,
+    /// and enable reads on the replica.
     pub fn preamble(&self) -> Vec<Sent> {
         let slot = self.moving_slot();
         let line = |by, text: String| Sent { by, call: words(&text) };
@@ -150,7 +150,8 @@ impl Stage {
         preamble.into_iter().filter(|sent| is_known(&sent.call)).collect()
     }
 
-    /// A transaction during which a slot changes; then all is as it was.
+    /// The commands of a transaction during which a slot changes, followed by those that undo the
+    /// change.
     pub fn transaction_in_a_changing_slot(&self, change: &SlotChange) -> Vec<Sent> {
         let is_spare = |tag: &String| slot_of_key(tag.as_bytes()).to_string() == SPARE_SLOT;
         let tag = match change.keys {
@@ -174,7 +175,8 @@ impl Stage {
         lines.into_iter().map(|(by, line)| Sent { by, call: words(&line) }).collect()
     }
 
-    /// What undoes a call that would have everything else refused.
+    /// The command that undoes a slot deletion, which would make all later commands fail; `None`
+    /// for other commands.
     pub fn takes_back(&self, sent: &Sent) -> Option<Sent> {
         let taken = |line: &str| Some(Sent { by: sent.by, call: words(line) });
         match sent.call.get(1).map(|word| &word[..]) {
@@ -186,7 +188,8 @@ impl Stage {
         }
     }
 
-    /// Plays a script from the same beginning on both; `tell` hears every call and its real reply.
+    /// Resets both clusters and runs a script up to the first difference. `tell` receives each
+    /// command and its real reply.
     pub fn play(&mut self, script: &[Sent], mut tell: impl FnMut(&Sent, &Reply)) -> Option<Found> {
         self.sweep();
         let mut real: Vec<Connection> =
@@ -228,7 +231,7 @@ impl Stage {
         None
     }
 
-    /// Drops calls, first many at once and then single ones, as long as the rest still differs.
+    /// Shrinks a script by removing chunks of decreasing size, as long as the rest still differs.
     pub fn shrink(&mut self, mut script: Vec<Sent>, mut found: Found) -> (Vec<Sent>, Found) {
         script.truncate(found.at + 1);
         let mut chunk = script.len().div_ceil(2);
@@ -264,8 +267,8 @@ impl Stage {
         Connection::open(at, PATIENCE).expect("a node accepts connections")
     }
 
-    /// Three tags in slots of each master. The first of 7000 is on its way to 7001, so it is one of
-    /// 7001's too; the replica of 7000 is asked for what 7000 has.
+    /// Picks three hash tags per master. The first of 7000 is migrating to 7001, so 7001 gets it
+    /// too. The replica of 7000 gets the tags of 7000.
     fn choose_tags(&self) -> Tags {
         let owner = |tag: &str| u32::from(slot_of_key(tag.as_bytes()).number()) * 3 / 16_384;
         let of = |place: u32| -> Vec<String> {
@@ -282,7 +285,7 @@ impl Stage {
         slot_of_key(self.tags[0][0].as_bytes()).to_string()
     }
 
-    /// Calls that a usage does not make: each is right some of the time.
+    /// Handwritten commands that the usage grammar does not produce, each valid in some states.
     fn recipes(&mut self, ids: &[String]) -> Vec<(usize, Vec<Bytes>)> {
         let (slot, tag) = (self.moving_slot(), self.tags[0][0].clone());
         let own_tag = self.tags[0][1].clone();
@@ -341,7 +344,7 @@ impl Stage {
         lines.chain(self.restores()).filter(|(_, call)| is_known(call)).collect()
     }
 
-    /// RESTORE of what DUMP gives for a value.
+    /// RESTORE commands, most with a real DUMP payload.
     fn restores(&mut self) -> Vec<(usize, Vec<Bytes>)> {
         let (own, moving) =
             (format!("{{{}}}1", self.tags[0][1]), format!("{{{}}}2", self.tags[0][0]));
@@ -365,7 +368,7 @@ impl Stage {
         ]
     }
 
-    /// Takes back what a script may have done to the real nodes.
+    /// Undoes the changes that a script may have made to the real nodes.
     fn sweep(&mut self) {
         let mut slots = self.tags[..3].concat();
         slots.sort();
@@ -397,7 +400,7 @@ impl Stage {
         }
     }
 
-    /// Waits until the replica has all that its master has.
+    /// Waits until the replica's offset equals its master's.
     fn await_replica(&mut self) {
         let begun = Instant::now();
         let mut offset = |place: usize| {
@@ -420,22 +423,22 @@ fn named(name: &str) -> Name {
     Name::parse(name).expect("it is a name")
 }
 
-/// The words of a line.
+/// Splits a line into command arguments.
 pub fn words(line: &str) -> Vec<Bytes> {
     hashslot_core::words::split_args(line).unwrap_or_else(|error| panic!("{line}: {error}"))
 }
 
-/// Whether a call names a command of the table.
+/// Whether a command is in the command table.
 fn is_known(call: &[Bytes]) -> bool {
     let word = |index: usize| String::from_utf8_lossy(&call[index]).to_ascii_lowercase();
     let both = (call.len() > 1).then(|| format!("{}|{}", word(0), word(1)));
     let is_row = |name: &str| specs().any(|spec| spec.name == name);
-    // Slots on their way make sense only where they are answered with ASK.
+    // Migrating slots are useful only if ASKING is implemented.
     let waits = both.as_deref() == Some("cluster|setslot") && !is_row("asking");
     !waits && (is_row(&word(0)) || both.is_some_and(|both| is_row(&both)))
 }
 
-/// The simulated reply; nothing if there is none within a second.
+/// Sends a command to the simulated cluster; `None` if there is no reply within a second.
 fn ask(world: &mut World, trace: &mut Trace, sent: &Sent) -> Option<Reply> {
     let name = ClientName::Named(named(CONNECTIONS[sent.by].0));
     let step = Step::command(name.clone(), sent.call.clone());
@@ -445,12 +448,12 @@ fn ask(world: &mut World, trace: &mut Trace, sent: &Sent) -> Option<Reply> {
     })
 }
 
-/// Whether a call is the end of a transaction.
+/// Whether a command is EXEC or DISCARD.
 fn is_end(call: &[Bytes]) -> bool {
     call[0].eq_ignore_ascii_case(b"exec") || call[0].eq_ignore_ascii_case(b"discard")
 }
 
-/// Whether two replies to a call are alike; those of a transaction, to each of its calls.
+/// Whether two replies to a command are equivalent. EXEC replies are compared per queued command.
 fn is_same(call: &[Bytes], queue: &[Vec<Bytes>], real: &Reply, simulated: Option<&Reply>) -> bool {
     let Some(simulated) = simulated else { return false };
     let near = |unit: u64| match (real, simulated) {

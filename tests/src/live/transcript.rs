@@ -1,4 +1,4 @@
-//! A transcript: steps that are done on both clusters, and what may differ.
+//! The transcript format: steps that run on both clusters, and the expected differences.
 //!
 //! ```text
 //! # The first lines say what it shows and where it comes from.
@@ -12,10 +12,10 @@
 //! log 7000 7003
 //! ```
 //!
-//! Steps are those of lessons; `<id 7001>` is that node's id. `for` does a step many times, with
-//! `#` as the number. `!` says of the next step that it waits for a command that is not there, or
-//! differs, or may differ from run to run, and why. `log` compares what nodes have logged since the
-//! last `log`, by kind of line; `nodes.conf` compares that file of some nodes.
+//! Steps are those of lessons; `<id 7001>` is that node's ID. `for` repeats a step, with `#` as the
+//! counter. `!` marks the next step as waiting for an unimplemented command, as different, or as
+//! varying between runs, with the reason. `log` compares the nodes' log lines since the last `log`,
+//! by kind. `nodes.conf` compares that file of the listed nodes.
 
 use std::{fmt, fs};
 
@@ -23,24 +23,24 @@ use hashslot_core::words::Span;
 use hashslot_core::world::Setup;
 use hashslot_core::world::step::Port;
 
-/// A transcript as it was read.
+/// A parsed transcript.
 pub struct Transcript {
     pub name: String,
     pub stage: Setup,
     pub items: Vec<Item>,
 }
 
-/// One thing to do.
+/// One action of a transcript, with its line and its mark.
 pub struct Item {
-    /// In the file, from 1.
+    /// The line number in the file, starting at 1.
     pub line: usize,
     pub what: What,
     pub mark: Mark,
 }
 
-/// What there is to do.
+/// The action of a transcript item: a step, or a comparison of logs or of nodes.conf.
 pub enum What {
-    /// A step as it is written, with `<id PORT>` in it.
+    /// The text of a step, with `<id PORT>` unexpanded.
     Step(String),
     Log(Vec<Port>),
     NodesConf(Vec<Port>),
@@ -61,20 +61,20 @@ fn write_ports(f: &mut fmt::Formatter<'_>, what: &str, ports: &[Port]) -> fmt::R
     ports.iter().try_for_each(|port| write!(f, " {port}"))
 }
 
-/// What is said of a step beforehand.
+/// The expected result of comparing an item.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Mark {
     Equal,
-    /// It names a command that the data model does not have.
+    /// The step uses this unimplemented command.
     Waits(String),
-    /// It differs, for this reason.
+    /// The outputs differ, for this reason.
     Differs(String),
-    /// It differs in some runs of the real cluster and not in others, for this reason.
+    /// The outputs differ in some runs of the real cluster, for this reason.
     MayDiffer(String),
 }
 
 impl Transcript {
-    /// All files of `tests/transcripts`, by name.
+    /// Parses all files in `tests/transcripts`, sorted by name.
     pub fn all() -> Vec<Transcript> {
         let entries = fs::read_dir(crate::root().join("tests/transcripts"));
         let entries = entries.expect("the folder is there").map(|it| it.expect("it is readable"));
@@ -87,7 +87,7 @@ impl Transcript {
         paths.iter().map(read).collect()
     }
 
-    /// Reads a transcript; a mistake in it fails the test.
+    /// Parses a transcript; panics on a syntax error.
     pub fn read(name: &str, text: &str) -> Transcript {
         let mut stage = None;
         let mut items = Vec::new();
@@ -121,7 +121,7 @@ fn ports_of(text: &str) -> Vec<Port> {
     text.split(' ').map(|port| Port::parse(port).expect("a port")).collect()
 }
 
-/// `masters 3 replicas 1 node-timeout 2s`, or `empty 1`.
+/// Parses a setup such as `masters 3 replicas 1 node-timeout 2s` or `empty 1`.
 fn stage_of(text: &str) -> Setup {
     let mut setup = Setup { masters: 0, replicas: 0, ..Setup::default() };
     let words: Vec<&str> = text.split(' ').collect();
@@ -150,7 +150,7 @@ fn mark_of(text: &str) -> Mark {
     }
 }
 
-/// `0..300 app> SET key:# #`
+/// Expands the rest of a `for` line, such as `0..300 app> SET key:# #`.
 fn repeated(text: &str) -> impl Iterator<Item = What> + '_ {
     let (range, step) = text.split_once(' ').expect("a range and a step");
     let (from, to) = range.split_once("..").expect("a range is written 0..300");

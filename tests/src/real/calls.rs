@@ -1,9 +1,9 @@
-//! Calls at random: every command of the table, mostly right and often wrong.
+//! Generates random data commands: every command in the table, mostly valid and often invalid.
 //!
-//! A command's usage is its grammar, so that a new row is tried as soon as it is there. What its
-//! words may stand for is listed below: keys are few, so that calls meet; numbers and times are
-//! often at the edges. A time to live is either over or far from it, and two of them are hardly
-//! ever the same: no reply depends on the milliseconds between two servers' clocks.
+//! A command's usage string is its grammar, so a new command is covered automatically. The argument
+//! values are listed below: keys are few, so that commands interact, and numbers and times are
+//! often boundary values. A TTL is either expired or far in the future, and two TTLs are rarely
+//! equal, so no reply depends on the clock skew between the two servers.
 
 use bytes::Bytes;
 use hashslot_core::data::{Context, Group, Keyspace, Reply, Role, execute};
@@ -14,7 +14,8 @@ use super::usage::{Part, parts_of};
 use super::version::{rows, run};
 use super::{Call, words};
 
-/// When calls are tried: after the moments that are long ago, before those that are far away.
+/// The time at which commands are dry-run: after the past timestamps below, and before the future
+/// ones.
 const NOW: Time = Time::from_millis(1_700_000_000_000);
 
 /// Keys for values of any type.
@@ -42,13 +43,13 @@ const VALUES: [&[u8]; 19] = [
     b"again and again and again and again and again and again and again and again",
 ];
 
-/// What RESTORE takes for a time to live: none, far away, over, or no time. A short one would be
-/// over on one server and not yet on the other.
+/// TTL arguments of RESTORE: none, far in the future, or invalid. A short one could expire on one
+/// server before the other.
 const TTLS: [&str; 9] =
     ["0", "0", "0", "9999999999000", "9999999998500", "9223372036854775807", "-1", "x", ""];
 
-/// Payloads that are none: of version 11, with a wrong checksum, too short, and three with a right
-/// footer around an unknown encoding, a string that is cut off and a packed one that is none.
+/// Invalid DUMP payloads: version 11, a wrong checksum, too short, and three with a valid footer
+/// around an unknown encoding, a truncated string and a corrupt compressed string.
 const ODD_PAYLOADS: [&[u8]; 6] = [
     b"\x00\xc0\n\x0b\x00n\x9fWE\x0e\xaec\xbb",
     b"\x00\xc0\n\n\x00n\x9fWE\x0e\xaec\xba",
@@ -75,7 +76,7 @@ const STEPS: [&str; 12] = [
     "",
 ];
 
-/// Places in a string.
+/// Indexes into a string.
 const PLACES: [&str; 11] = [
     "0",
     "1",
@@ -90,7 +91,7 @@ const PLACES: [&str; 11] = [
     "",
 ];
 
-/// Where SETRANGE begins: near, or so far that nothing may be there.
+/// SETRANGE offsets: small, or out of range.
 const OFFSETS: [&str; 8] = ["0", "1", "5", "40", "-1", "536870912", "x", ""];
 
 const FLOATS: [&str; 16] = [
@@ -112,7 +113,7 @@ const FLOATS: [&str; 16] = [
     "",
 ];
 
-/// Spans of time that are no good, or good for ever.
+/// Durations that are invalid or practically infinite.
 const ODD_SPANS: [&str; 9] = [
     "0",
     "-1",
@@ -125,10 +126,11 @@ const ODD_SPANS: [&str; 9] = [
     "",
 ];
 
-/// How a moment begins that a call named, and not a clock.
+/// The digit prefix that identifies a timestamp given in a command, as opposed to one from a clock.
 pub const FAR: &str = "99999999";
 
-/// Moments: long ago, far away, or no moments at all. Those far away begin like [`FAR`].
+/// Unix times in seconds: long past, far in the future, or invalid. The future ones start with
+/// [`FAR`].
 const SECONDS: [&str; 12] = [
     "1",
     "1",
@@ -170,24 +172,24 @@ const COUNTS: [&str; 9] = ["1", "2", "10", "100", "9223372036854775807", "0", "-
 
 const TYPES: [&str; 6] = ["string", "STRING", "list", "none", "nope", ""];
 
-/// What stands where it should not.
+/// Arguments used to corrupt a command.
 const ODD_WORDS: [&str; 12] =
     ["", "0", "-1", "NX", "GET", "EX", "COUNT", "foo", "a'b", "two\r\nlines", "x\0y", "ß"];
 
-/// Commands that are not tried: a real server takes seconds for them.
+/// Commands that are not generated, because a real server takes seconds to run them.
 pub const LEFT_OUT: &[&str] = &["pfselftest"];
 
-/// How often a call that would fail is drawn anew.
+/// The maximum number of times that a failing command is resampled.
 const ATTEMPTS: u32 = 12;
 
-/// Calls without end, the same for the same seed.
+/// A seeded generator of random data commands.
 pub struct Calls {
     dice: Dice,
     commands: Vec<Command>,
-    /// The group of the command that is being called.
+    /// The group of the command being generated.
     group: Group,
     version: Version,
-    /// What the script has made so far, to see whether a call is right.
+    /// The keyspace produced by the script so far, used to predict whether a command succeeds.
     keyspace: Keyspace,
 }
 
@@ -197,7 +199,7 @@ struct Command {
     parts: Vec<Part>,
 }
 
-/// A call, and the options of its usage that it takes.
+/// A generated command and the usage options that it exercises.
 #[derive(Clone)]
 pub struct Tried {
     pub call: Call,
@@ -211,12 +213,13 @@ impl From<Call> for Tried {
 }
 
 impl Calls {
-    /// Calls of all commands; or of those that are named, and of all in the groups that are.
+    /// Creates a generator for the commands and groups in `named`, or for all commands if it is
+    /// empty.
     pub fn new(seed: u64, named: &[&str]) -> Calls {
         Calls::of(Version::default(), seed, named)
     }
 
-    /// The same of another version.
+    /// Creates a generator for this server version, limited to `named` unless that is empty.
     pub fn of(version: Version, seed: u64, named: &[&str]) -> Calls {
         let is_named = |name, group: Group| {
             let is_meant =
@@ -236,7 +239,7 @@ impl Calls {
         self.commands.iter().map(move |command| (command.name, options(command)))
     }
 
-    /// So many calls, for servers without keys.
+    /// Generates `len` commands, starting from an empty keyspace.
     pub fn script(&mut self, len: usize) -> Vec<Tried> {
         self.keyspace = Keyspace::new();
         (0..len).map(|_| self.one()).collect()
@@ -256,12 +259,12 @@ impl Calls {
         }
     }
 
-    /// A call of any command. Most of those that would fail are drawn anew, or commands with many
+    /// Generates a random command. Most that would fail are resampled, or commands with many
     /// arguments would hardly ever succeed.
     fn likely_call(&mut self) -> Tried {
         let commands = std::mem::take(&mut self.commands);
         let mut command = &commands[self.dice.below(commands.len() as u64) as usize];
-        // There is little to see on a server that is always empty.
+        // Keep flushes rare, so that the keyspace has data.
         while command.name.starts_with("flush") && !self.rarely(12) {
             command = &commands[self.dice.below(commands.len() as u64) as usize];
         }
@@ -280,7 +283,7 @@ impl Calls {
         tried
     }
 
-    /// Whether the simulated server does not refuse a call, which it runs.
+    /// Runs a command on the generator's keyspace and returns whether it succeeded.
     fn succeeds(&mut self, call: &Call) -> bool {
         let mut context = Context::new(NOW, Role::Master);
         !run(self.version, &mut self.keyspace, &mut context, call).reply.is_error()
@@ -289,7 +292,7 @@ impl Calls {
     fn call_of(&mut self, command: &Command) -> Tried {
         let mut call: Call = command.name.split('|').map(|word| self.any_case(word)).collect();
         let mut options = Vec::new();
-        // What is counted, and where the count stands.
+        // The position of the count argument, the count so far, and the kind of argument counted.
         let (mut numkeys, mut keys, mut counted) = (None, 0, "key");
         for part in &command.parts {
             for word in part.words(&mut self.dice, &mut options) {
@@ -305,7 +308,7 @@ impl Calls {
                 call.push(argument);
             }
         }
-        // With any other number, the last keys are taken for options, or an option for a key.
+        // With a wrong count, trailing keys are parsed as options, or an option as a key.
         if let Some(numkeys) = numkeys
             && !self.rarely(4)
         {
@@ -314,7 +317,7 @@ impl Calls {
         Tried { call, options }
     }
 
-    /// One in so many.
+    /// Returns true with probability `1 / one_in`.
     fn rarely(&mut self, one_in: u64) -> bool {
         self.dice.below(one_in) == 0
     }
@@ -360,7 +363,7 @@ impl Calls {
         Bytes::from(self.pick(text).to_owned())
     }
 
-    /// A key: most of the time one where a value of the command's own type is.
+    /// Picks a key, usually one that holds the command's own type.
     fn key(&mut self) -> Bytes {
         let own = words::of(self.group).keys;
         let keys = match own {
@@ -371,7 +374,7 @@ impl Calls {
         Bytes::from_static(self.pick(keys).as_bytes())
     }
 
-    /// What DUMP says of a value, or nothing of the kind.
+    /// Picks a valid or an invalid DUMP payload.
     fn payload(&mut self) -> Bytes {
         if self.rarely(5) {
             return Bytes::from_static(self.pick(&ODD_PAYLOADS));
@@ -392,7 +395,7 @@ impl Calls {
         }
     }
 
-    /// A span of 1,000 seconds or more, in units of which a second has so many; or an odd one.
+    /// Picks a duration of at least 1,000 seconds, with `units` per second, or an odd one.
     fn span(&mut self, units: u64) -> Bytes {
         if self.rarely(4) {
             return Bytes::from_static(self.pick(&ODD_SPANS).as_bytes());
@@ -413,7 +416,7 @@ impl Calls {
         Bytes::from_static(self.pick(&ODD_WORDS).as_bytes())
     }
 
-    /// Makes a call wrong, more likely than not.
+    /// Corrupts a command, which usually makes it invalid.
     fn spoil(&mut self, call: &mut Vec<Bytes>) {
         let position = self.dice.below(call.len() as u64) as usize;
         match self.dice.below(5) {
@@ -431,8 +434,8 @@ impl Calls {
     }
 }
 
-/// Whether nobody can foresee what a call does: SORT leaves texts with the same weight in the order
-/// of a table.
+/// Whether a command's result is unpredictable: SORT BY with ALPHA leaves equal weights in hash
+/// table order.
 fn is_unforeseeable(call: &[Bytes]) -> bool {
     let has = |word: &[u8]| call.iter().any(|arg| arg.eq_ignore_ascii_case(word));
     (has(b"sort") || has(b"sort_ro")) && has(b"by") && has(b"alpha")

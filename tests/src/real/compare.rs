@@ -2,7 +2,7 @@
 
 use super::{Connection, call};
 
-/// Compares the replies to lines, each connection keeping its state.
+/// Sends each line on both connections and asserts that the replies are byte-identical.
 pub fn assert_same_replies(real: &mut Connection, ours: &mut Connection, lines: &[&str]) {
     let mut differences = String::new();
     for line in lines {

@@ -1,7 +1,7 @@
-//! A simulated node on a real port, so that programs that know only sockets can be tried on it.
+//! A simulated node on a real TCP port, for testing with socket clients.
 //!
-//! One node without a network of its own: its clock is that of this machine, its timer a thread.
-//! What it would say to other nodes goes nowhere.
+//! The node runs without a simulated network: it uses the system clock, and a thread drives its
+//! cron. Its messages to other nodes are dropped.
 
 use std::collections::BTreeMap;
 use std::io::{Read, Write};
@@ -21,7 +21,7 @@ use hashslot_core::words::{Addr, ConnId, Time, split_args};
 use super::{Connection, connect};
 use crate::ports;
 
-/// A node that has all slots and serves them.
+/// A simulated node that owns all slots and listens on a loopback port.
 pub struct Host {
     port: u16,
     shared: Arc<Shared>,
@@ -47,7 +47,7 @@ fn now() -> Time {
 impl Host {
     pub fn start(config: Config) -> Host {
         let port = ports::take(1);
-        // Old enough to serve its slots.
+        // Backdate the start so that the node may serve its slots immediately.
         let start = Time::from_millis(now().millis() - 5_000);
         let node = Node::new(Setup {
             addr: Addr { ip: Ipv4Addr::LOCALHOST, port, bus_port: port + 10_000 },
@@ -90,13 +90,13 @@ impl Host {
 impl Drop for Host {
     fn drop(&mut self) {
         self.shared.ends.store(true, Ordering::Relaxed);
-        // The thread that accepts sees one more connection, and ends.
+        // Wake the accept thread so that it exits.
         let _ = TcpStream::connect((Ipv4Addr::LOCALHOST, self.port));
     }
 }
 
 impl State {
-    /// Gives the node all slots, as a client would, and lets it come up.
+    /// Assigns all slots with a client command and runs the cron until the node is up.
     fn settle(&mut self, start: Time) {
         let conn = ConnId(ConnId::ACCEPTED);
         let (service, ip) = (Service::Client, Ipv4Addr::LOCALHOST);
@@ -115,7 +115,7 @@ impl State {
             match caused.effect {
                 Effect::Send { conn, packet: Packet::Client(bytes) } => {
                     if let Some(stream) = self.streams.get_mut(&conn) {
-                        // Who is gone is noticed where its bytes are read.
+                        // The reader thread detects a closed connection.
                         let _ = stream.write_all(&bytes);
                     }
                 }

@@ -1,18 +1,18 @@
-//! How two right answers may differ, told as the two texts that do.
+//! Comparisons of replies that may legitimately differ. Each returns both texts on a mismatch.
 
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use hashslot_core::data::Reply;
 
-/// What the real server said, and what the simulated one did.
+/// The real and the simulated reply as text.
 pub type Unlike = (String, String);
 
 pub fn unless_same<T: PartialEq + std::fmt::Debug>(real: &T, simulated: &T) -> Option<Unlike> {
     (real != simulated).then(|| (format!("{real:?}"), format!("{simulated:?}")))
 }
 
-/// Compares the elements of two replies, so many of them as one, in any order.
+/// Compares the elements of two replies in groups of `size`, ignoring the order of the groups.
 pub fn unless_same_groups(real: &Reply, simulated: &Reply, size: usize) -> Option<Unlike> {
     let groups = |reply: &Reply| {
         let leaves = leaves(reply);
@@ -23,7 +23,7 @@ pub fn unless_same_groups(real: &Reply, simulated: &Reply, size: usize) -> Optio
     unless_same(&groups(real), &groups(simulated))
 }
 
-/// Compares what was drawn at random from the same elements: as much of it, and nothing else.
+/// Compares two random samples: they must have the same size and contain only elements of `all`.
 pub fn unless_drawn(real: &Reply, simulated: &Reply, all: &Reply) -> Option<Unlike> {
     let (all, drawn) = (BTreeSet::from_iter(leaves(all)), leaves(real));
     let is_right = drawn.len() == leaves(simulated).len()
@@ -31,13 +31,14 @@ pub fn unless_drawn(real: &Reply, simulated: &Reply, all: &Reply) -> Option<Unli
     (!is_right).then(|| (format!("{real:?}"), format!("{simulated:?}")))
 }
 
-/// What RDB calls a stream, and how many bytes of a dump are its checksum.
+/// The RDB type of a stream, and the length of a DUMP checksum.
 const STREAM: u8 = 19;
 const CHECKSUM_BYTES: usize = 8;
-/// How far the clocks of two servers may be apart.
+/// The allowed clock skew between the two servers.
 const CLOCKS_MS: u64 = 10_000;
 
-/// Whether two dumps of a stream, of the same length, differ only in when consumers were seen.
+/// Whether two stream dumps of equal length differ only in timestamps, such as consumers' seen
+/// times.
 fn differ_by_clocks(one: &[u8], other: &[u8]) -> bool {
     let len = one.len().saturating_sub(CHECKSUM_BYTES);
     let (one, other) = (&one[..len], &other[..len]);
@@ -51,7 +52,7 @@ fn differ_by_clocks(one: &[u8], other: &[u8]) -> bool {
     };
     let mut at = 0;
     while let Some(next) = (at..len).find(|&at| one[at] != other[at]) {
-        // The lowest byte of a moment may be the same by chance.
+        // The low bytes of two timestamps may be equal by chance.
         match (next.saturating_sub(7)..=next).rev().find(|&at| is_clock(at)) {
             Some(clock) => at = clock + 8,
             None => return false,
@@ -60,7 +61,8 @@ fn differ_by_clocks(one: &[u8], other: &[u8]) -> bool {
     true
 }
 
-/// Compares two dumps without their checksums; the members of a hash table come in any order.
+/// Compares two DUMP payloads, ignoring stream timestamps, and the checksum and member order of
+/// hash tables.
 pub fn unless_same_dump(real: &Reply, simulated: &Reply) -> Option<Unlike> {
     if let (Reply::Bulk(real), Reply::Bulk(simulated)) = (real, simulated)
         && real.first() == Some(&STREAM)
@@ -82,7 +84,7 @@ pub fn unless_same_dump(real: &Reply, simulated: &Reply) -> Option<Unlike> {
     if bytes(real) == bytes(simulated) { None } else { unless_same(real, simulated) }
 }
 
-/// All that a reply holds, however it is nested.
+/// Flattens a reply into its non-null scalar values.
 pub fn leaves(reply: &Reply) -> Vec<String> {
     match reply {
         Reply::Array(items) | Reply::Set(items) | Reply::Push(items) => {
@@ -96,7 +98,7 @@ pub fn leaves(reply: &Reply) -> Vec<String> {
     }
 }
 
-/// What is on a page of a scan, and the next cursor.
+/// Splits a SCAN reply into its items and the next cursor.
 pub fn page(reply: &Reply) -> (Vec<Bytes>, String) {
     let text = |item: &Reply| match item {
         Reply::Bulk(bytes) => bytes.clone(),

@@ -1,4 +1,5 @@
-//! A real server and a simulated one that get the same calls, and are compared.
+//! Sends the same data commands to a real server and a simulated keyspace, and compares the
+//! replies.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::SystemTime;
@@ -16,10 +17,10 @@ use super::version::{is_listed, rows, run, same_code};
 use super::words::{Alike, likeness, list_all};
 use super::{Answer, Call, Connection, RealServer, call};
 
-/// How long a call may wait.
+/// The longest time that a compared command may block.
 const WAIT_MS_MAX: u64 = 100;
 
-/// The two servers.
+/// A connection to a real server and a simulated keyspace.
 pub struct Pair {
     real: Connection,
     simulated: Keyspace,
@@ -29,11 +30,10 @@ pub struct Pair {
     counts: Counts,
 }
 
-/// How many calls of a command succeeded on the real server, and how many failed; the same of each
-/// of its options.
+/// The successes and errors on the real server, per command and per command option.
 pub type Counts = BTreeMap<String, [u32; 2]>;
 
-/// Which call of a script was answered differently, and how.
+/// The index of the first differing command in a script, and both replies.
 struct Difference {
     index: usize,
     unlike: Unlike,
@@ -45,16 +45,17 @@ impl Pair {
         if protocol == Protocol::Resp3 {
             assert!(!real.call(&call("HELLO 3")).reply.is_error());
         }
-        // Expired keys stay until a call comes upon them, as they do in `execute`.
+        // Expire keys only on access, as `execute` does.
         assert_eq!(real.call(&call("DEBUG SET-ACTIVE-EXPIRE 0")).reply, Reply::ok());
-        // It looks so often in a second whether somebody has waited long enough.
+        // A high `hz` makes blocked clients time out promptly.
         assert_eq!(real.call(&call("CONFIG SET hz 500")).reply, Reply::ok());
         let (simulated, sizes) = (Keyspace::new(), Sizes::USUAL);
         let version = server.version();
         Pair { real, simulated, sizes, protocol, version, counts: Counts::new() }
     }
 
-    /// Gives both servers the same settings of sizes: the real one as CONFIG SET takes them.
+    /// Sets the encoding size limits: `settings` through CONFIG SET on the real server, `sizes` on
+    /// the simulated one.
     pub fn resize(&mut self, settings: &str, sizes: Sizes) {
         let set = call(&format!("CONFIG SET {settings}"));
         assert_eq!(self.real.call(&set).reply, Reply::ok(), "{settings}");
@@ -65,12 +66,12 @@ impl Pair {
         &self.counts
     }
 
-    /// The answer of the real server alone.
+    /// Sends a command to the real server only.
     pub fn ask_real(&mut self, call: &Call) -> Reply {
         self.real.call(call).reply
     }
 
-    /// The answer of the simulated server alone; nothing ever comes for a call that waits.
+    /// Runs a command on the simulated keyspace only. A blocking command times out at once.
     pub fn simulate(&mut self, call: &Call) -> Reply {
         let mut context = context(self.version);
         context.sizes = self.sizes;
@@ -79,15 +80,15 @@ impl Pair {
         reply.spelled_in(Profile::of(self.version).dialect)
     }
 
-    /// What the simulated server has under a key, as DEBUG DIGEST-VALUE tells it.
+    /// The digest of a simulated key's value, as DEBUG DIGEST-VALUE reports it.
     pub fn simulated_digest(&self, key: &[u8]) -> String {
         data::value_digest(&self.simulated, key)
     }
 
-    /// Fails with the shortest script that was found, if the two servers differ on this one.
+    /// Runs a script on both servers. On a difference, shrinks the script and panics with it.
     pub fn assert_same(&mut self, script: Vec<Tried>, name: &str) {
         let Some(difference) = self.run(&script) else { return };
-        // Shrinking may take long, or find something else.
+        // Print the original difference first: shrinking may take long or find another one.
         let (last, (real, simulated)) = (line(&script[difference.index].call), &difference.unlike);
         eprintln!("{name}: {last}\nreal: {real}\nsimulated: {simulated}\nshrinking ...");
         let (script, Difference { unlike: (real, simulated), .. }) =
@@ -109,7 +110,7 @@ impl Pair {
         })
     }
 
-    /// Drops calls, first many at once and then single ones, as long as the rest still differs.
+    /// Shrinks a script by removing chunks of decreasing size, as long as the rest still differs.
     fn shrink(
         &mut self,
         mut script: Vec<Tried>,
@@ -135,7 +136,8 @@ impl Pair {
         (script, found)
     }
 
-    /// The two answers to a call, if they differ more than they may.
+    /// Sends a command to both servers. Returns both replies if they differ more than the command
+    /// allows.
     pub fn compare(&mut self, call: &Call) -> Option<Unlike> {
         self.compare_tried(&Tried::from(call.clone()))
     }
@@ -147,8 +149,8 @@ impl Pair {
         let name = self.name_of(call);
         let alike = likeness(&name);
         if let Alike::Sorted = alike {
-            // It takes every number for out of range if the last one was that anybody read. This
-            // one is not.
+            // After an earlier out-of-range parse, real SORT rejects every number. This command
+            // clears that state.
             self.real.call(&self::call("ZADD k x m"));
         }
         let (real, simulated) = match alike {
@@ -177,7 +179,7 @@ impl Pair {
             Alike::After(change) => {
                 unless_same(&change(&real.reply), &change(&self.as_heard(&simulated)))
             }
-            // In newer versions, some values have other forms in a payload.
+            // Newer versions encode some values differently in a payload.
             Alike::Dumped if self.version != Version::default() => None,
             Alike::Dumped => unless_same_dump(&real.reply, &simulated),
             Alike::Moment(_) if is_far(&real.reply) => self.unless_equal(&real, &simulated),
@@ -188,7 +190,8 @@ impl Pair {
         }
     }
 
-    /// Lets the simulated server do what the real one did, which could not be foreseen.
+    /// Runs a nondeterministic command on the real server and applies the same result to the
+    /// simulated one.
     fn follow(&mut self, call: &Call, same: fn(&[Bytes], &Reply) -> Vec<Bytes>) -> (Answer, Reply) {
         let real = self.real.call(call);
         if real.reply.is_error() {
@@ -200,7 +203,7 @@ impl Pair {
         (real, simulated)
     }
 
-    /// Whether a call would wait for longer than a test can, as one does that a mistake was put in.
+    /// Whether a command would block for longer than a test can wait, as a corrupted one may.
     fn waits_long(&self, call: &Call) -> bool {
         let mut context = context(self.version);
         let outcome = run(self.version, &mut self.simulated.clone(), &mut context, call);
@@ -208,8 +211,8 @@ impl Pair {
         outcome.waits.is_some_and(|waits| waits.until_ms.is_none_or(|until| until > most))
     }
 
-    /// Whether a call looks for texts in a large sorted set where the scores differ. Nobody can
-    /// foresee which members a real server finds there.
+    /// Whether a command is a lexicographic range query on a skiplist with mixed scores, whose
+    /// result on a real server is unpredictable.
     fn seeks_by_chance(&self, call: &Call) -> bool {
         let is_lex = |word: &Bytes| {
             let word = word.to_ascii_lowercase();
@@ -231,7 +234,7 @@ impl Pair {
         call.iter().any(is_lex) && call[1..].iter().take(2).any(is_mixed)
     }
 
-    /// Whether a call of SORT leaves the members of a table in their order.
+    /// Whether a SORT command returns the members in hash table order.
     fn is_in_table_order(&self, call: &Call) -> bool {
         let value = self.simulated.get_stored(&call[1]);
         let names_no_key =
@@ -240,7 +243,7 @@ impl Pair {
             && call.windows(2).any(names_no_key)
     }
 
-    /// The name of a call's command, as in the table.
+    /// The command-table name of a command.
     fn name_of(&self, call: &Call) -> String {
         let word = |place: usize| String::from_utf8_lossy(&call[place]).to_ascii_lowercase();
         let names = rows(self.version).map(|row| row.name);
@@ -249,7 +252,7 @@ impl Pair {
         known.unwrap_or_else(|| word(0))
     }
 
-    /// A reply as a client reads it.
+    /// Round-trips a reply through the RESP encoding, giving what a client would decode.
     fn as_heard(&self, reply: &Reply) -> Reply {
         let mut bytes = BytesMut::new();
         data::encode_reply(reply, self.protocol, &mut bytes);
@@ -264,7 +267,7 @@ impl Pair {
         (real.bytes != bytes).then(|| (text(&real.bytes), text(&bytes)))
     }
 
-    /// Moments and spans differ as the clocks do.
+    /// Compares two times or durations, allowing `tolerance` for clock skew.
     fn unless_near(&self, real: &Answer, simulated: &Reply, tolerance: u64) -> Option<Unlike> {
         match (&real.reply, simulated) {
             (&Reply::Integer(one), &Reply::Integer(other)) if one > 0 && other > 0 => {
@@ -274,8 +277,8 @@ impl Pair {
         }
     }
 
-    /// Cursors mean different things to the two servers, but a whole iteration does not. Another
-    /// one over all keys lets both come upon those that are expired. `place` is that of the cursor.
+    /// Compares two complete scans, since cursors are not comparable between the servers. A further
+    /// full SCAN makes both expire the same keys. `place` is the cursor's argument index.
     fn compare_scans(
         &mut self,
         scan: &Call,
@@ -294,12 +297,12 @@ impl Pair {
     }
 }
 
-/// Whether a reply is a moment that a call has named.
+/// Whether a reply is a timestamp that was given in a command.
 fn is_far(reply: &Reply) -> bool {
     matches!(reply, Reply::Integer(moment) if moment.to_string().starts_with(FAR))
 }
 
-/// What an iteration found that began with this page.
+/// Continues a scan from the page `first` and returns all items found.
 fn rest_of(
     scan: &Call,
     place: usize,
@@ -323,7 +326,7 @@ fn line(call: &Call) -> String {
     words.join(" ")
 }
 
-/// That of a master, at the time of the real server.
+/// The command context of a master at the current wall-clock time.
 fn context(version: Version) -> Context {
     let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH);
     let now = Time::from_micros(now.expect("it is after 1970").as_micros() as u64);

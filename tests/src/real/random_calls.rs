@@ -1,4 +1,4 @@
-//! The data commands, compared byte for byte on calls at random.
+//! Differential test of the data commands with random arguments, byte for byte.
 
 use std::env;
 
@@ -12,10 +12,10 @@ use super::version::is_listed;
 
 use super::call;
 
-/// As many calls are made, or as many as `HASHSLOT_CALLS` says.
+/// The default number of commands; `HASHSLOT_CALLS` overrides it.
 const CALLS: u64 = 50_000;
 const CALLS_PER_SEED: u64 = 10_000;
-/// Scripts for what calls at random seldom come upon.
+/// Scripts for corner cases that random commands rarely reach.
 const CORNERS: [&[&str]; 6] = [
     &["XADD s * f v", "XADD s MAXLEN ~ 1 * f w", "XRANGE s - +", "XADD s 1 f v", "XINFO STREAM s"],
     &["SET k v PXAT 1", "SET l v", "SCAN 0 TYPE none", "DBSIZE", "SCAN 0 TYPE none"],
@@ -25,7 +25,7 @@ const CORNERS: [&[&str]; 6] = [
     &["SET \"\" v", "KEYS *", "KEYS **", "SCAN 0 MATCH *", "SCAN 0 MATCH **"],
 ];
 
-/// Seeds, and the protocol in which each is compared: every fifth one in the newer.
+/// The seeds to run, each with its protocol: RESP3 for every fifth.
 fn seeds() -> impl Iterator<Item = (u64, Protocol)> {
     let calls = env::var("HASHSLOT_CALLS");
     let calls = calls.map_or(CALLS, |text| text.parse().expect("HASHSLOT_CALLS is a number"));
@@ -72,10 +72,10 @@ pub fn compare(version: Version) {
     for (seed, protocol) in seeds() {
         compare(seed, protocol, &[], CALLS_PER_SEED);
     }
-    // They are rare among the others, or there would be no keys.
+    // Flush commands are rare in the runs above, so cover them separately.
     compare(1, Protocol::Resp2, &["flushall", "flushdb"], 100);
     print_counts(&counts);
-    // Options are told after a space. Some commands fail for no reason that has to do with them.
+    // A name with a space is an option, which need not have failed.
     let is_untried = |(name, [successes, errors]): &(&String, &[u32; 2])| {
         let is_compared = !is_listed(version, &call(&name.replace('|', " ")));
         is_compared && (*successes == 0 || *errors == 0 && !name.contains(' '))
@@ -84,7 +84,7 @@ pub fn compare(version: Version) {
     assert!(untried.is_empty(), "never succeeded, or never failed: {untried:?}");
 }
 
-/// What came of each command and of each of its options, tried or not.
+/// The counts of each command and each of its options, including those never generated.
 fn counts_of(calls: &Calls, counts: &Counts) -> Counts {
     let names = calls.options().flat_map(|(command, options)| {
         let options = options.into_iter().map(move |option| format!("{command} {option}"));

@@ -1,26 +1,26 @@
-//! A command's usage as the grammar of its calls: `key [NX|XX] [member ...]`.
+//! Parses a command's usage string as a grammar: `key [NX|XX] [member ...]`.
 
 use hashslot_core::words::Dice;
 
-/// A part of a usage.
+/// An element of a usage string.
 pub enum Part {
-    /// A word in capitals, or what stands for an argument.
+    /// A keyword in capitals, or the name of an argument.
     Word(&'static str),
-    /// `<a|b>`: one of several.
+    /// `<a|b>`: exactly one alternative.
     OneOf(Vec<Way>),
-    /// `[a|b c]`: one of several, or none.
+    /// `[a|b c]`: one alternative, or none.
     Choice(Vec<Way>),
-    /// `[a b ...]`: any number of times.
+    /// `[a b ...]`: any number of repetitions.
     Repeat(Vec<Way>),
 }
 
-/// One of the ways to write a part. It is what a caller chooses, so it is called an option.
+/// One alternative of a usage element. Coverage is counted per alternative, as an option.
 pub struct Way {
     text: &'static str,
     parts: Vec<Part>,
 }
 
-/// The parts of a usage.
+/// Parses a usage string into its elements.
 pub fn parts_of(usage: &'static str) -> Vec<Part> {
     let part = |text: &'static str| {
         let inner = text.get(1..text.len() - 1).unwrap_or_default();
@@ -35,7 +35,7 @@ pub fn parts_of(usage: &'static str) -> Vec<Part> {
     split(usage, b' ').into_iter().filter(|text| !text.is_empty()).map(part).collect()
 }
 
-/// The texts between the bytes that part them and are in no brackets.
+/// Splits `text` at each separator byte `parts` that is outside brackets.
 fn split(text: &'static str, parts: u8) -> Vec<&'static str> {
     let mut depth = 0;
     let is_end = |letter: char| {
@@ -56,7 +56,8 @@ impl Way {
 }
 
 impl Part {
-    /// The words of a call that has this part. The options that were chosen go to `options`.
+    /// Expands this element at random into keywords and argument names. Appends the chosen
+    /// alternatives to `options`.
     pub fn words(&self, dice: &mut Dice, options: &mut Vec<&'static str>) -> Vec<&'static str> {
         let (ways, times) = match self {
             Part::Word(word) => return vec![word],
@@ -76,7 +77,7 @@ impl Part {
         words
     }
 
-    /// All options in this part; `LEFT|RIGHT` without brackets are two as well.
+    /// All alternatives in this element. `LEFT|RIGHT` without brackets counts as two.
     pub fn options(&self) -> Vec<&'static str> {
         match self {
             Part::Word(word) if word.contains('|') => word.split('|').collect(),

@@ -1,4 +1,4 @@
-//! The servers that are compared with, and the commands that each of them has.
+//! The real server versions used for comparison, and the data commands of each.
 
 use std::path::PathBuf;
 
@@ -8,7 +8,7 @@ use hashslot_core::node::{Profile, Version};
 
 use crate::binary::root;
 
-/// Where the server of a version is; `.ci/servers` brings all but the oldest.
+/// The path of a version's server. `.ci/servers` installs all but the oldest.
 pub fn program(version: Version) -> PathBuf {
     match version {
         Version::Redis7 => PathBuf::from("redis-server"),
@@ -16,14 +16,14 @@ pub fn program(version: Version) -> PathBuf {
     }
 }
 
-/// The commands about keys, as this version has them.
+/// The data command specs of this version.
 pub fn rows(version: Version) -> impl Iterator<Item = &'static Row> {
     let additions = Profile::of(version).additions;
     let is_changed = move |row: &&Row| additions.rows().any(|other| other.name == row.name);
     additions.rows().chain(data::rows().filter(move |row| !is_changed(row)))
 }
 
-/// Runs a call as this version does.
+/// Executes a command with this version's behavior.
 pub fn run(
     version: Version,
     keyspace: &mut Keyspace,
@@ -39,9 +39,9 @@ pub fn run(
     }
 }
 
-/// Whether a call asks for something in which the newer versions are not followed, as FIDELITY
-/// says: numbers in spellings that only some of them accept, the greatest or least number as a
-/// place or as a time to live, and LIMIT in sorted sets with a negative offset.
+/// Whether a command hits a difference from the newer versions that FIDELITY lists: number formats
+/// that only some accept, the extreme integers as an index or a TTL, and a negative LIMIT offset in
+/// sorted sets.
 pub fn is_listed(version: Version, call: &[Bytes]) -> bool {
     let name = call[0].to_ascii_lowercase();
     let is_odd = |word: &Bytes| {
@@ -56,7 +56,7 @@ pub fn is_listed(version: Version, call: &[Bytes]) -> bool {
     version != Version::default()
         && match &name[..] {
             b"lset" | b"restore" | b"restore-asking" => call[1..].iter().any(is_greatest),
-            // In which form a value is kept depends on all that has happened to it.
+            // A value's encoding depends on its whole history.
             b"object" => {
                 call[1..].first().is_some_and(|word| word.eq_ignore_ascii_case(b"encoding"))
             }
@@ -64,7 +64,8 @@ pub fn is_listed(version: Version, call: &[Bytes]) -> bool {
         }
 }
 
-/// Whether two errors begin with the same word: of the newer versions, no more is followed.
+/// Whether both replies are errors with the same code. For the newer versions only the code is
+/// simulated.
 pub fn same_code(one: &Reply, other: &Reply) -> bool {
     let code = |reply: &Reply| match reply {
         Reply::Error(text) => text.split(' ').next().map(str::to_owned),

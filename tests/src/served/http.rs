@@ -1,4 +1,4 @@
-//! Requests as they stand on the wire, so that a test can send any header.
+//! A raw HTTP client, so that a test can send any header.
 
 use std::io::{Read, Write};
 use std::net::{Ipv4Addr, TcpStream};
@@ -17,7 +17,7 @@ impl Http {
         Http { port, headers: vec![("Host".to_owned(), format!("127.0.0.1:{port}"))] }
     }
 
-    /// Another value of a header.
+    /// Sets a header, replacing any earlier value.
     pub fn with(mut self, name: &str, value: &str) -> Http {
         self.headers.retain(|(known, _)| known != name);
         self.headers.push((name.to_owned(), value.to_owned()));
@@ -32,7 +32,7 @@ impl Http {
         self.ask("POST", path, body)
     }
 
-    /// The status and the body; headers of the answer come before it with `heads`.
+    /// Sends a request and returns the status and the body. `heads` also returns the headers.
     fn ask(&self, method: &str, path: &str, body: &str) -> (u16, String) {
         let (head, body) = self.heads(method, path, body);
         let status = head.split(' ').nth(1).unwrap().parse().unwrap();
@@ -47,7 +47,7 @@ impl Http {
             request.push_str(&format!("{name}: {value}\r\n"));
         }
         request.push_str(&format!("Content-Length: {}\r\n\r\n{body}", body.len()));
-        // A server that refuses early need not read all of it.
+        // A server that rejects the request early may not read all of it.
         let _ = socket.write_all(request.as_bytes());
         let mut answer = Vec::new();
         let _ = socket.read_to_end(&mut answer);

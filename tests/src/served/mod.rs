@@ -1,4 +1,4 @@
-//! `hashslot serve --redis` as a process, on ports that are free; it ends with the test.
+//! A `hashslot serve --redis` process on free ports, killed on drop.
 
 #![allow(clippy::unwrap_used)]
 
@@ -14,25 +14,25 @@ pub use wire::Wire;
 use crate::wait::eventually;
 use crate::{binary, ports};
 
-/// Six nodes, and room for some that are added.
+/// Six nodes, plus spare ports for added ones.
 const PORTS: u16 = 8;
 
 pub struct Served {
     process: Child,
-    /// `http://127.0.0.1:7878/`
+    /// The base URL, such as `http://127.0.0.1:7878/`.
     pub url: String,
     pub first_port: u16,
-    /// All that it said before it was ready.
+    /// The lines printed at startup.
     pub greeting: Vec<String>,
 }
 
 impl Served {
-    /// A cluster on a manual clock: time passes only in `$ run` steps.
+    /// Starts a cluster on a manual clock: time passes only in `$ run` steps.
     pub fn start(options: &[&str]) -> Served {
         Served::in_real_time(&[&["--speed", "0", "--seed", "7"], options].concat())
     }
 
-    /// A cluster whose clock runs. Only for conformance tests.
+    /// Starts a cluster whose clock runs. Only for conformance tests.
     pub fn in_real_time(options: &[&str]) -> Served {
         let first_port = ports::take(PORTS);
         let mut process = Command::new(binary())
@@ -55,14 +55,14 @@ impl Served {
         Served { process, url, first_port, greeting }
     }
 
-    /// Does a step, which must not be refused.
+    /// Applies a step and asserts that it is accepted.
     pub fn perform(&self, line: &str) {
         let request = serde_json::json!({ "line": line }).to_string();
         let (status, answer) = Http::of(self).post("/api/do", &request);
         assert!(status == 200 && answer.contains("\"refused\":false"), "{line}: {answer}");
     }
 
-    /// The port of a node, counted from 0.
+    /// The port of the node with this index.
     pub fn port(&self, index: u16) -> u16 {
         self.first_port + index
     }
@@ -71,7 +71,7 @@ impl Served {
         Wire::open(self.port(index))
     }
 
-    /// The port of the page.
+    /// The port of the web app and the HTTP API.
     pub fn page(&self) -> u16 {
         let address = self.url.trim_start_matches("http://").trim_end_matches('/');
         address.rsplit_once(':').unwrap().1.parse().unwrap()
@@ -81,7 +81,7 @@ impl Served {
         self.process.id()
     }
 
-    /// What the process has in memory now.
+    /// The resident memory of the process.
     #[cfg(target_os = "linux")]
     pub fn resident_bytes(&self) -> u64 {
         let status = std::fs::read_to_string(format!("/proc/{}/status", self.id())).unwrap();
@@ -90,7 +90,7 @@ impl Served {
         kilobytes * 1024
     }
 
-    /// Sends a signal and waits for the end.
+    /// Sends a signal and waits for the process to exit.
     pub fn end_with(mut self, signal: &str) -> ExitStatus {
         let kill = Command::new("kill").args([signal, &self.id().to_string()]).status().unwrap();
         assert!(kill.success());
@@ -100,7 +100,7 @@ impl Served {
 
 impl Drop for Served {
     fn drop(&mut self) {
-        // It may have ended already.
+        // The process may have exited already.
         let _ = self.process.kill();
         let _ = self.process.wait();
     }

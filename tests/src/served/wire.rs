@@ -1,4 +1,4 @@
-//! A client without manners: sends bytes, and reads single replies.
+//! A minimal RESP2 client that sends arbitrary bytes and reads single replies.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{Ipv4Addr, TcpStream};
@@ -27,8 +27,8 @@ impl Wire {
         self.socket.write_all(bytes).unwrap();
     }
 
-    /// Sends a line of words and reads the reply, as one text: bulk strings are bare, arrays have
-    /// their items in brackets.
+    /// Sends an inline command and returns the reply as text: strings and errors without their
+    /// prefix, arrays in brackets.
     pub fn ask(&mut self, line: &str) -> String {
         self.send(format!("{line}\r\n").as_bytes());
         self.reply().unwrap()
@@ -65,7 +65,7 @@ impl Wire {
         Ok(line.trim_end().to_owned())
     }
 
-    /// Whether the other side has closed the connection.
+    /// Whether the server has closed the connection.
     pub fn is_closed(&mut self) -> bool {
         matches!(self.input.read(&mut [0]), Ok(0))
             || self.socket.peek(&mut [0]).is_err_and(|error| {

@@ -1,7 +1,7 @@
-//! A client library, as a program that writes without end.
+//! A client library wrapped in a program that writes keys in an endless loop.
 //!
-//! It is given the port of one node. For each call it prints `ok` or `error`, the milliseconds that
-//! the call took, and what was wrong.
+//! The program gets the port of one node. For each command it prints `ok` or `error`, the duration
+//! in milliseconds, and the error if there is one.
 
 use std::fs;
 use std::io::{self, BufRead, BufReader, Write};
@@ -16,31 +16,31 @@ use super::command;
 use crate::binary::root;
 use crate::judges::program::{node, page, python};
 
-/// The pause between two calls, and how many keys there are.
+/// The pause between two writes, and the number of keys.
 const PAUSE: Duration = Duration::from_millis(20);
 const KEYS: u32 = 100;
 
 pub struct Client {
-    /// With its version, as it tells it itself.
+    /// The library's name and version, as its program reports them.
     pub name: String,
     make: Box<dyn Fn() -> io::Result<Command>>,
 }
 
-/// One call, as it ended.
+/// The outcome of one write.
 pub struct Call {
     pub ended: Instant,
     pub took: Duration,
     pub error: Option<String>,
 }
 
-/// A client at work.
+/// A running client program and the thread that collects its results.
 pub struct Writing {
     child: Child,
     calls: JoinHandle<Vec<Call>>,
 }
 
 impl Client {
-    /// Those that are here, and further ones as `NAME=COMMAND`.
+    /// The installed clients, plus those in `further`, each given as `NAME=COMMAND`.
     pub fn all(further: &[String]) -> io::Result<Vec<Client>> {
         let program = |command: Command, file: &'static str| {
             let name = command.get_program().to_owned();
@@ -105,16 +105,16 @@ impl Call {
 }
 
 impl Writing {
-    /// Ends the client; what it has done.
+    /// Kills the client and returns the outcomes of its writes.
     pub fn end(mut self) -> Vec<Call> {
-        // It may have ended itself.
+        // The process may have exited already.
         let _ = self.child.kill();
         let _ = self.child.wait();
         self.calls.join().expect("a reader has no reason to fail")
     }
 }
 
-/// The redis crate as such a program.
+/// The client program for the `redis` crate. Prints the crate's version if `port` is `--version`.
 pub fn write_with_redis_rs(port: &str) -> io::Result<()> {
     if port == "--version" {
         let lock = fs::read_to_string(root().join("Cargo.lock"))?;

@@ -1,10 +1,9 @@
-//! What client libraries do while something happens to their cluster: the table of
+//! Measures how client libraries behave during cluster faults, and generates the table of
 //! `docs/clients.md`.
 //!
-//! Each client is a program that writes one key after the other, for as long as it is let, and says
-//! of each call how long it took and whether it failed (`client`). All of them use the same served
-//! cluster at the same time. After a while something happens to it (`situation`). What counts is
-//! how many calls fail, and after which time none does any more (`table`).
+//! Each client is a program that writes keys in a loop and reports each command's duration and
+//! result. All clients use the same served cluster at once. After a warm-up, a scenario is applied
+//! to the cluster. The table shows how many commands fail and how long recovery takes.
 
 mod client;
 mod situation;
@@ -21,11 +20,11 @@ use client::{Call, Client};
 use situation::{Cluster, SITUATIONS};
 use table::Row;
 
-/// How long clients write before anything happens, and how long they are watched afterwards.
+/// The warm-up time before a scenario, and the observation time after it.
 const BEFORE: Duration = Duration::from_secs(3);
 const AFTER: Duration = Duration::from_secs(20);
 
-/// Makes the table anew. Further clients are given as `NAME=COMMAND`.
+/// Regenerates the table. Extra clients are given as `NAME=COMMAND`.
 pub fn run(further: &[String]) -> io::Result<()> {
     let clients = Client::all(further)?;
     let mut rows = Vec::new();
@@ -45,7 +44,7 @@ pub fn run(further: &[String]) -> io::Result<()> {
     table::save(&root().join("docs/clients.md"), &names, &rows)
 }
 
-/// A command of words without quotes.
+/// Builds a command from whitespace-separated words, without quoting.
 fn command(text: &str) -> io::Result<Command> {
     let mut words = text.split_whitespace();
     let program = words.next().ok_or_else(|| io::Error::other("a command is empty"))?;

@@ -1,4 +1,4 @@
-//! What happens to a cluster that is in use.
+//! The fault and maintenance scenarios that are applied to a cluster under load.
 
 use std::io::{self, BufRead, BufReader};
 use std::path::Path;
@@ -8,19 +8,19 @@ use std::time::Duration;
 
 use serde::Deserialize;
 
-/// Something that happens, in steps.
+/// A titled sequence of steps.
 pub struct Situation {
     pub title: &'static str,
     steps: &'static [Step],
 }
 
 enum Step {
-    /// A line of `hashslot ctl do`. The first node is 7000.
+    /// Runs a line through `hashslot ctl do`. The first node is 7000.
     Do(&'static str),
     Wait(Duration),
-    /// Until ROLE of a node has this word in it.
+    /// Waits until the node's ROLE reply contains this word.
     Until(&'static str, &'static str),
-    /// `redis-cli --cluster reshard` moves so many slots from one node to another.
+    /// Moves this many slots from one node to another with `redis-cli --cluster reshard`.
     Move(u32, &'static str, &'static str),
 }
 
@@ -98,7 +98,7 @@ impl Situation {
     }
 }
 
-/// A served cluster of three masters with a replica each.
+/// A served cluster of three masters with one replica each.
 pub struct Cluster {
     child: Child,
     program: std::path::PathBuf,
@@ -131,7 +131,7 @@ impl Cluster {
         Ok(Cluster { child, program: program.to_owned(), url: ready.url, first_port })
     }
 
-    /// A text with the real ports in place of those of a lesson.
+    /// Replaces the lesson ports (7000 and up) with the actual ones.
     fn named(&self, text: &str) -> String {
         (0..7).fold(text.to_owned(), |text, index| {
             text.replace(&(7000 + index).to_string(), &(self.first_port + index).to_string())
@@ -185,7 +185,7 @@ impl Cluster {
 
 impl Drop for Cluster {
     fn drop(&mut self) {
-        // It may have ended itself.
+        // The process may have exited already.
         let _ = self.child.kill();
         let _ = self.child.wait();
     }

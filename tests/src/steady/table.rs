@@ -1,4 +1,4 @@
-//! What the clients did, as a table of a page.
+//! Formats the clients' results as a Markdown table.
 
 use std::fs;
 use std::io;
@@ -7,15 +7,15 @@ use std::time::{Duration, Instant};
 
 use super::client::Call;
 
-/// The table of the page is between these lines.
+/// The markers around the table in the document.
 const BEGIN: &str = "<!-- table -->";
 const END: &str = "<!-- end of the table -->";
-/// A call that takes longer was held up.
+/// A command that takes longer than this counts as delayed.
 const SLOW: Duration = Duration::from_millis(500);
-/// Who fails so shortly before the end has not recovered.
+/// A client that fails within this time of the end has not recovered.
 const LAST: Duration = Duration::from_secs(2);
 
-/// A situation, and what each client did in it.
+/// A scenario's title and the result of each client.
 pub struct Row {
     title: &'static str,
     cells: Vec<String>,
@@ -50,7 +50,7 @@ fn cell(begun: Instant, end: Instant, calls: &[Call]) -> String {
     }
 }
 
-/// Writes the table in the place of the old one.
+/// Replaces the table in the document `page`.
 pub fn save(page: &Path, names: &[&str], rows: &[Row]) -> io::Result<()> {
     let text = fs::read_to_string(page)?;
     let parts = text.split_once(BEGIN).zip(text.split_once(END));

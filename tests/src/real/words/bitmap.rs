@@ -1,4 +1,5 @@
-//! Places of bits, and numbers of any width: often where a byte or a number ends.
+//! Argument values for bitmap commands: bit offsets and integer types, often at byte or type
+//! boundaries.
 
 use super::Words;
 

@@ -1,4 +1,4 @@
-//! Commands for keys of any type, and those for strings.
+//! Argument values for generic key commands and string commands.
 
 use super::{Alike, Words};
 
@@ -25,7 +25,7 @@ pub const WORDS: Words = Words {
         ("pttl", Alike::Near(2_000)),
         ("expiretime", Alike::Moment(2)),
         ("pexpiretime", Alike::Moment(2_000)),
-        // They tell of what was done to the value before.
+        // These depend on the clock or on the value's history.
         ("time", Alike::NotAtAll),
         ("object|refcount", Alike::NotAtAll),
         ("object|idletime", Alike::NotAtAll),
@@ -33,11 +33,12 @@ pub const WORDS: Words = Words {
     ],
 };
 
-/// Those of strings mean the same as everywhere.
+/// String commands use the default argument values.
 pub const STRINGS: Words = Words { keys: &["a", "b", "c", "{t}1"], texts: &[], alike: &[] };
 
-/// What a real server dumps: lists of keys, of numbers and of odd texts; sets and a sorted set of
-/// keys; hashes with fields that are keys, and what is too large for a small form.
+/// DUMP payloads from a real server: lists of key names, of numbers and of odd strings; sets and a
+/// sorted set of key names; hashes whose fields are key names; and values too large for a compact
+/// encoding.
 pub const PAYLOADS: [&[u8]; 10] = [
     b"\x12\x01\x02\x19\x19\0\0\0\x07\0\x81b\x02\x81a\x02\x0a\x01\x80\x01\x81c\x02\x01\x01\x81a\x02\
       \xff\x0a\0\x1c\x0e]\xb2\xa9Q\xbb/",

@@ -1,4 +1,4 @@
-//! See the module above.
+//! Argument values for geo commands.
 
 use super::Words;
 
@@ -16,7 +16,7 @@ const NAMES: &[&str] = &[
     "a name that is longer than the sixty-four bytes that a small sorted set may hold in a member",
 ];
 
-/// Most are near each other, some are at the edges of the grid, and a few beyond.
+/// Longitudes: most are close together, some are at the limits, and a few are invalid.
 #[rustfmt::skip]
 const LONGITUDES: &[&str] = &[
     "13.361389", "15.087269", "12.758489", "17.241510", "13.5", "13.361", "14", "15", "15.0872",
@@ -33,7 +33,7 @@ const LATITUDES: &[&str] = &[
     "10.25", "37.805186", "85.06", "",
 ];
 
-/// Lengths in any unit.
+/// Distances, in any unit.
 #[rustfmt::skip]
 const LENGTHS: &[&str] = &[
     "200", "100", "50", "400", "300", "250", "200000", "100000", "5000", "1", "0", "0.001", "1000",

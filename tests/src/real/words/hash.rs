@@ -1,5 +1,5 @@
-//! Fields of hashes, which are few, so that calls meet; and their values, of which many are
-//! numbers.
+//! Argument values for hash commands. Fields are few, so that commands interact, and many values
+//! are numbers.
 
 use hashslot_core::data::Reply;
 
@@ -80,7 +80,7 @@ pub const WORDS: Words = Words {
     ],
 };
 
-/// Which fields have a time to live, since the clocks are not the same.
+/// Reduces each field's TTL to whether it has one, since the clocks differ.
 fn has_time(reply: &Reply) -> Reply {
     let coarse = |reply: &Reply| match reply {
         Reply::Integer(time) if *time > 0 => Reply::Integer(1),

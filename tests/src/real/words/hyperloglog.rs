@@ -1,4 +1,4 @@
-//! Elements of HyperLogLogs, and what PFDEBUG may be asked. Only a few fit here; another test adds
+//! Argument values for HyperLogLog commands and PFDEBUG. The elements are few; another test adds
 //! thousands.
 
 use super::Words;

@@ -1,7 +1,7 @@
-//! See the module above.
+//! Argument values for list commands.
 //!
-//! Elements are few, so that those which are looked for are often there, and what is asked of the
-//! places of a list is mostly within it. A call that waits does so for a moment.
+//! Elements are few, so that searches often match, and indexes are mostly in range. Blocking
+//! commands get very short timeouts.
 
 use super::Words;
 

@@ -1,7 +1,7 @@
-//! What the words in the usages of a type's commands may stand for, and how alike the answers of
-//! two servers are; a file for each type.
+//! Argument values for the names in usage strings, and the rules for comparing replies, per data
+//! type.
 //!
-//! A word that a type says nothing of means the same as everywhere (`calls`).
+//! A name that a type does not list gets the generator's default values.
 
 mod bitmap;
 mod generic;
@@ -21,18 +21,18 @@ use super::version;
 
 pub use generic::PAYLOADS;
 
-/// The words of a type.
+/// The argument values and comparison rules of one data type.
 pub struct Words {
-    /// Where its values are most of the time, so that other types are seldom in the way; empty for
-    /// commands that take any type.
+    /// The keys that usually hold this type, so that type errors are rare. Empty for commands that
+    /// accept any type.
     pub keys: &'static [&'static str],
-    /// A word of a usage, and what it may stand for: mostly right, sometimes wrong.
+    /// Each argument name with its possible values, mostly valid and sometimes invalid.
     pub texts: &'static [(&'static str, &'static [&'static str])],
-    /// The commands that do not answer with the same bytes.
+    /// The commands whose replies are not compared byte for byte, each with its rule.
     pub alike: &'static [(&'static str, Alike)],
 }
 
-/// The keys of each type.
+/// The preferred keys of each data type.
 pub const KEYS: [&[&str]; 9] = [
     generic::STRINGS.keys,
     list::WORDS.keys,
@@ -45,50 +45,50 @@ pub const KEYS: [&[&str]; 9] = [
     geo::WORDS.keys,
 ];
 
-/// How alike two right answers are; errors are always the same.
+/// How two successful replies are compared. Errors must always be equal.
 #[derive(Clone, Copy)]
 pub enum Alike {
-    /// The same bytes.
+    /// Byte for byte.
     Exactly,
-    /// An array of the same elements in another order.
+    /// The same elements in any order.
     InAnyOrder,
-    /// The same, of elements that belong together two by two.
+    /// The same pairs of elements in any order.
     PairsInAnyOrder,
-    /// As many elements, drawn from all that this call lists.
+    /// Equally large samples of the elements that the given command lists.
     Drawn(fn(&Bytes) -> Vec<Bytes>),
-    /// Spans no further apart than this, since the clocks are.
+    /// Durations that differ by at most this much, to allow for clock skew.
     Near(u64),
-    /// The same of moments, unless a call named them.
+    /// Timestamps that differ by at most this much; exactly equal if a command gave them.
     Moment(u64),
-    /// Pages of a scan whose cursor is the argument at this place.
+    /// Complete scans; the cursor is the argument at this index.
     Pages(usize),
-    /// Payloads in which the members of hash tables come in any order.
+    /// DUMP payloads, with the members of hash tables in any order.
     Dumped,
-    /// The same bytes, unless the order is that of a hash table.
+    /// Byte for byte, unless the order is that of a hash table.
     Sorted,
-    /// The same once this was done to both of them.
+    /// Equal after this normalization is applied to both.
     After(fn(&Reply) -> Reply),
-    /// Both are right, whatever they say.
+    /// Not compared.
     NotAtAll,
-    /// What the real server did cannot be foreseen: the simulated one is told to do the same, by
-    /// the call that is made of the one that was tried and the real answer.
+    /// The real result is unpredictable. The function builds, from the command and the real reply,
+    /// a command that gives the simulated server the same effect.
     Follows(fn(&[Bytes], &Reply) -> Vec<Bytes>),
 }
 
-/// How alike the answers to this command are.
+/// The comparison rule for a command's replies.
 pub fn likeness(name: &str) -> Alike {
     let row = Version::ALL.into_iter().flat_map(version::rows).find(|row| row.name == name);
     let own = row.and_then(|row| of(row.group).alike.iter().find(|(known, _)| *known == name));
     own.map_or(Alike::Exactly, |(_, alike)| *alike)
 }
 
-/// A call that lists all of a key's value.
+/// Builds a command from a template, substituting `key`.
 pub fn list_all(words: &str, key: &Bytes) -> Vec<Bytes> {
     let word = |word: &str| if word == "key" { key.clone() } else { Bytes::from(word.to_owned()) };
     words.split(' ').map(word).collect()
 }
 
-/// The words of the commands of a group.
+/// The argument values for a command group.
 pub fn of(group: Group) -> &'static Words {
     match group {
         Group::List => &list::WORDS,

@@ -1,4 +1,4 @@
-//! Members of sets: mostly few and the same, so that sets have something in common.
+//! Argument values for set commands. Members are few, so that sets overlap.
 
 use bytes::Bytes;
 use hashslot_core::data::Reply;
@@ -40,8 +40,8 @@ pub const WORDS: Words = Words {
             ],
         ),
         ("numkeys", &["1", "1", "1", "2", "2", "3", "0", "-1", "x", "9223372036854775807"]),
-        // A count of 5 or more could leave so few members that the real server makes a new set of
-        // them.
+        // With a count of 5 or more, so few members could remain that the real server rebuilds the
+        // set.
         ("count", &["1", "1", "2", "3", "4", "-4", "100", "9223372036854775807", "0", "-1", "x"]),
         ("limit", &["0", "1", "1", "2", "100", "-1", "x"]),
     ],
@@ -56,7 +56,7 @@ pub const WORDS: Words = Words {
     ],
 };
 
-/// The call that takes out of a set what SPOP did.
+/// Builds the SREM that removes the members that SPOP returned.
 fn removal(call: &[Bytes], reply: &Reply) -> Vec<Bytes> {
     let taken = match reply {
         Reply::Array(members) | Reply::Set(members) => &members[..],
@@ -67,7 +67,7 @@ fn removal(call: &[Bytes], reply: &Reply) -> Vec<Bytes> {
         _ => None,
     });
     let texts: Vec<Bytes> = texts.collect();
-    // A key that has expired goes in any case.
+    // SCARD still deletes the key if it has expired.
     let name = if texts.is_empty() { "SCARD" } else { "SREM" };
     [Bytes::from(name), call[1].clone()].into_iter().chain(texts).collect()
 }

@@ -1,8 +1,8 @@
-//! See the module above.
+//! Argument values for stream commands.
 //!
-//! Ids are small and few, so that calls meet. The clock gives none, for nothing but another one of
-//! its ids comes behind that; this is tried among the corners. What was given to a consumer was
-//! given either just now or long ago, and whoever asks after how long means one or the other.
+//! IDs are small and few, so that commands interact. None is generated from the clock, because only
+//! another such ID could follow it; the corner cases cover that. Pending entries were delivered
+//! either just now or long ago, and each idle threshold lies clearly between the two.
 
 use bytes::Bytes;
 use hashslot_core::data::Reply;
@@ -15,7 +15,7 @@ const IDS: &[&str] = &[
     ">", ">", ">", ">", "$", "$",
 ];
 
-/// The last ids that a stream or a group may be told.
+/// Values for the last ID of a stream or a group.
 const LAST_IDS: &[&str] = &["5-1", "5-3", "5-5", "5-9", "5-15", "4", "0", "5-30", "x"];
 
 const EDGES: &[&str] = &[
@@ -89,7 +89,7 @@ pub const WORDS: Words = Words {
     ],
 };
 
-/// The call of an entry with the id that the real server's clock gave it.
+/// Rewrites an XADD to use the ID that the real server generated.
 fn with_given_id(call: &[Bytes], reply: &Reply) -> Vec<Bytes> {
     let mut call = call.to_vec();
     let by_clock = call.iter().skip(2).position(|word| word == "*");
@@ -99,7 +99,7 @@ fn with_given_id(call: &[Bytes], reply: &Reply) -> Vec<Bytes> {
     call
 }
 
-/// The same with moments and spans that are only told in days apart.
+/// Rounds idle times and timestamps down to units of 10,000 seconds, to hide clock skew.
 fn without_clocks(reply: &Reply) -> Reply {
     const ABOUT_MS: i64 = 10_000_000;
     let about = |item: &Reply| match item {
@@ -109,7 +109,7 @@ fn without_clocks(reply: &Reply) -> Reply {
     let clocks = ["idle", "inactive", "seen-time", "active-time"].map(Reply::bulk);
     let is_clock = |name: &Reply| clocks.contains(name);
     match reply {
-        // What is pending: the id, the consumer if it is told, when, and how often.
+        // A pending entry: ID, optional consumer, time, and delivery count.
         Reply::Array(items) => {
             let is_pending =
                 matches!(items[..], [Reply::Bulk(_), .., Reply::Integer(_), Reply::Integer(_)]);

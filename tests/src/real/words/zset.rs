@@ -1,8 +1,8 @@
-//! See the module above.
+//! Argument values for sorted set commands.
 //!
-//! Members begin with digits, and ends of ranges with `(`, so that most ends are good for scores as
-//! well as for texts. Members are short: where the scores of a large sorted set differ, nobody can
-//! foresee which members a real server finds between two texts.
+//! Members start with digits and range bounds with `(`, so that most bounds are valid both as
+//! scores and lexicographically. Members are short, because lexicographic ranges on a skiplist with
+//! mixed scores are unpredictable on a real server.
 
 use super::{Alike, Words, list_all};
 
