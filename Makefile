@@ -44,7 +44,7 @@ package: ## Write the packages to target/packages, and try each
 bench: site ## Measure speed and size, into target/bench.json
 	cargo run --release -p hashslot-tests --features tools --bin bench -- $(PARTS)
 
-clients: ## Watch client libraries in ten situations, and write the table of docs/clients.md
+clients: ## Watch client libraries in ten situations, and write the table of docs/test-clients.md
 	.ci/setup conformance
 	cargo run -p hashslot-tests --features tools --bin clients -- $(CLIENTS)
 

@@ -190,7 +190,7 @@ fn examples_have_no_private_addresses() {
         ("core/src/study/deploy/compose", "172.30.77."),
         ("docs/lessons/en/04-", "172.18.0."),
         ("docs/lessons/en/24-", "172.28.0."),
-        ("docs/your-cluster.md", "172.30.77."),
+        ("docs/real-clusters.md", "172.30.77."),
     ];
     nothing(|file| {
         let is_allowed =

@@ -23,7 +23,7 @@ const HEAD: &str = "\
 Every command of Redis 7.0.15, and what you can expect of it on a simulated node of a cluster.
 *Works* means: the reply is the same as on the real server, except for things that Redis leaves
 open, such as the order of the members of a set. What holds for all commands, and what is different
-without a cluster, is on the page [How far can you believe what you see?](FIDELITY.md).
+without a cluster, is on the page [Fidelity](FIDELITY.md).
 
 ";
 

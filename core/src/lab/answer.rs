@@ -38,9 +38,7 @@ impl Response {
 #[serde(rename_all = "snake_case")]
 pub enum Answer {
     /// The hashslot version.
-    Version {
-        version: String,
-    },
+    Version { version: String },
     /// The built-in lessons.
     Lessons(Vec<Shelved>),
     /// A lesson or run was opened.
@@ -75,22 +73,13 @@ pub enum Answer {
     /// The writes view.
     Writes(Writes),
     /// The lab encoded as a URL fragment, from which it can be restored.
-    Link {
-        text: String,
-    },
+    Link { text: String },
     /// A saved run: a suggested file name and its contents.
-    Saved {
-        file: String,
-        text: String,
-    },
+    Saved { file: String, text: String },
     /// The lesson or run could not be opened; holds the rendered diagnostics.
-    Broken {
-        diagnostics: Vec<String>,
-    },
+    Broken { diagnostics: Vec<String> },
     /// The request was rejected; `hint` says what to do instead.
-    Refused {
-        hint: String,
-    },
+    Refused { hint: String },
 }
 
 /// The index entry of a built-in lesson.

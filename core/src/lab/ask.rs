@@ -23,79 +23,46 @@ pub enum Ask {
     /// Lists the built-in lessons.
     Lessons,
     /// Opens a built-in lesson by id.
-    Open {
-        lesson: String,
-    },
+    Open { lesson: String },
     /// Opens a user-supplied text: a Markdown lesson, a run saved by `hashslot`, or a saved or
     /// shared lab ([`Ask::Link`]). The kind is detected from the content.
-    OpenText {
-        file: String,
-        source: String,
-    },
+    OpenText { file: String, source: String },
     /// Reopens the current lesson or run from the start.
     Again,
     /// Reopens an edited text and replays the learner's actions, to resume at the same place.
-    OpenRewritten {
-        file: String,
-        source: String,
-    },
+    OpenRewritten { file: String, source: String },
     /// Acknowledges what the lesson displayed, or runs its next step.
     Continue,
     /// Answers a prediction with the index of an option.
-    Choose {
-        option: usize,
-    },
+    Choose { option: usize },
     /// Answers a quiz with the indices of the chosen options.
-    ChooseAll {
-        options: Vec<usize>,
-    },
+    ChooseAll { options: Vec<usize> },
     /// Plays the counter-run of an option.
-    WhatIf {
-        option: usize,
-    },
+    WhatIf { option: usize },
     /// Executes a line typed by the learner, in `lab` block syntax. A step forks from the lesson's
     /// main run at the displayed time.
-    Do {
-        line: String,
-    },
+    Do { line: String },
     /// Returns to the lesson's main run.
     BackToLesson,
     /// Switches to another branch, identified by [`Lane::branch`](super::Lane).
-    Switch {
-        branch: usize,
-    },
+    Switch { branch: usize },
     /// Deletes one of the learner's branches.
-    Drop {
-        branch: usize,
-    },
+    Drop { branch: usize },
     /// Shows the next or previous event that passes `filter`.
-    Step {
-        direction: Direction,
-        filter: Filter,
-    },
+    Step { direction: Direction, filter: Filter },
     /// Shows the time `elapsed` since the cluster was formed, or the present if that is earlier.
-    Seek {
-        elapsed: Span,
-    },
+    Seek { elapsed: Span },
     /// Shows the event at this position of the trace.
-    ShowEvent {
-        position: usize,
-    },
+    ShowEvent { position: usize },
     /// Advances the displayed time by `span` within the simulated history, stopping at the next
     /// milestone.
-    Pass {
-        span: Span,
-    },
+    Pass { span: Span },
     /// Simulates beyond the present until a milestone occurs, for at most a minute.
     PlayOn,
     /// Sets the viewpoint: the view of the node at port `by`, or the actual state if `None`.
-    See {
-        by: Option<u16>,
-    },
+    See { by: Option<u16> },
     /// Sets which messages the stage shows.
-    ShowTraffic {
-        traffic: Traffic,
-    },
+    ShowTraffic { traffic: Traffic },
     /// Returns the current view state.
     Show,
     /// Opens the cluster that is being served to external clients.
@@ -109,18 +76,11 @@ pub enum Ask {
         paused: Option<bool>,
     },
     /// Explains the event at this position of the trace.
-    Why {
-        position: usize,
-    },
+    Why { position: usize },
     /// Explains node `by`'s view of node `of`.
-    WhyBelief {
-        by: u16,
-        of: u16,
-    },
+    WhyBelief { by: u16, of: u16 },
     /// Explains a node's last change of role or state up to the displayed event.
-    WhyNode {
-        node: u16,
-    },
+    WhyNode { node: u16 },
     /// Returns every node's view of the cluster.
     Beliefs,
     /// Returns the filtered event list around the displayed event.
@@ -140,9 +100,7 @@ pub enum Ask {
     /// Saves the displayed run in the format that the CLI reads.
     SaveRun,
     /// Runs the remaining steps of this `lab` block, if it is the current block.
-    RunBlock {
-        block: usize,
-    },
+    RunBlock { block: usize },
     /// Shows the next story event, but none that gives away an open prediction.
     Advance,
     /// Skips to the end of what [`Ask::Advance`] shows.

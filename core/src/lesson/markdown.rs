@@ -23,24 +23,15 @@ pub struct Markdown {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Node {
     /// A heading of level 1 to 6.
-    Heading {
-        level: u8,
-        inlines: Vec<Inline>,
-    },
+    Heading { level: u8, inlines: Vec<Inline> },
     /// A paragraph.
     Paragraph(Vec<Inline>),
     /// A list. `start` is the first number of an ordered list.
-    List {
-        start: Option<u64>,
-        items: Vec<Vec<Node>>,
-    },
+    List { start: Option<u64>, items: Vec<Vec<Node>> },
     /// A block quote.
     Quote(Vec<Node>),
     /// A code block. `language` is empty if none is given.
-    Code {
-        language: String,
-        text: String,
-    },
+    Code { language: String, text: String },
     /// A table, as rows of cells. The first row is the header.
     Table(Vec<Vec<Vec<Inline>>>),
     /// A horizontal rule.

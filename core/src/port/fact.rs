@@ -281,9 +281,7 @@ pub enum EpochSet {
     /// The epoch was bumped without consensus, as by CLUSTER BUMPEPOCH.
     Alone,
     /// Another master had the same config epoch.
-    Collision {
-        with: NodeId,
-    },
+    Collision { with: NodeId },
     /// The node won an election.
     Won,
 }
@@ -444,14 +442,9 @@ pub enum MigrationRefused {
     /// The cluster state is fail.
     StateFail,
     /// The replica's master has only `left` working replicas, and must keep `barrier`.
-    Barrier {
-        left: u64,
-        barrier: u64,
-    },
+    Barrier { left: u64, barrier: u64 },
     /// Another replica has a smaller id and migrates instead.
-    AnotherGoes {
-        who: NodeId,
-    },
+    AnotherGoes { who: NodeId },
 }
 
 impl ElectionImpossible {

@@ -18,10 +18,7 @@ use crate::words::{Addr, NodeId, Slot};
 pub enum Notice {
     // The process.
     /// A cluster node has started, with a loaded or newly generated id.
-    Started {
-        id: NodeId,
-        identity: Identity,
-    },
+    Started { id: NodeId, identity: Identity },
     /// A standalone server has started.
     StartedAlone,
     /// A Sentinel has started.
@@ -29,19 +26,13 @@ pub enum Notice {
     /// The server is ready to accept connections.
     Ready,
     /// The node learned its own IP address from an inbound bus link.
-    OwnAddress {
-        ip: Ipv4Addr,
-    },
+    OwnAddress { ip: Ipv4Addr },
     /// CONFIG REWRITE succeeded.
     ConfigRewritten,
     /// A node in handshake turned out to be an already known node.
-    KnownAlready {
-        peer: NodeId,
-    },
+    KnownAlready { peer: NodeId },
     /// CLUSTER RESET HARD set the config epoch to 0 and generated a new id.
-    HardReset {
-        id: NodeId,
-    },
+    HardReset { id: NodeId },
     /// A bus message was dropped by DEBUG DROP-CLUSTER-PACKET-FILTER.
     MessageDropped,
     // Replication, on the replica.
@@ -49,23 +40,15 @@ pub enum Notice {
     /// resync.
     OffersHistory,
     /// The replica connects to its master.
-    Connects {
-        to: Addr,
-    },
+    Connects { to: Addr },
     /// The replica reconnects to its master.
-    Reconnects {
-        to: Addr,
-    },
+    Reconnects { to: Addr },
     /// The replica reconnects to its master after a failed handshake or sync.
-    ReconnectsAfterFailure {
-        to: Addr,
-    },
+    ReconnectsAfterFailure { to: Addr },
     /// REPLICAOF named the current master and had no effect.
     SameMaster,
     /// PSYNC FAILOVER was received: the master requests that this replica take over.
-    SwapAsked {
-        replid: ReplId,
-    },
+    SwapAsked { replid: ReplId },
     /// The connection to the master is established.
     ConnectFired,
     /// The connection to the master was refused.
@@ -73,14 +56,9 @@ pub enum Notice {
     /// The master replied to the handshake PING.
     MasterGreeted,
     /// The master rejected a REPLCONF option. The handshake continues.
-    NotHeard {
-        gave: Gave,
-        told: Told,
-    },
+    NotHeard { gave: Gave, told: Told },
     /// The master rejected the replica's AUTH or PSYNC.
-    Denied {
-        gave: Gave,
-    },
+    Denied { gave: Gave },
     /// The link closed before the master had replied to all handshake commands.
     HandshakeBroken,
     /// The replication handshake timed out.
@@ -96,10 +74,7 @@ pub enum Notice {
     /// The replica closed the link to its master.
     MasterLeft,
     /// The master replied FULLRESYNC with this replication id and offset.
-    FullResync {
-        replid: ReplId,
-        offset: u64,
-    },
+    FullResync { replid: ReplId, offset: u64 },
     /// The replica is receiving the RDB snapshot.
     Receives,
     /// The replica discarded its cached master state.
@@ -107,64 +82,40 @@ pub enum Notice {
     /// A partial resync succeeded.
     Continued,
     /// The master's replication id changed during a partial resync.
-    ReplidChanged {
-        to: ReplId,
-    },
+    ReplidChanged { to: ReplId },
     /// The server switched to replication id `new`; `old` stays valid as the secondary id up to
     /// offset `until`.
-    SecondId {
-        old: ReplId,
-        until: u64,
-        new: ReplId,
-    },
+    SecondId { old: ReplId, until: u64, new: ReplId },
     // Slots.
     /// The config epoch was bumped after a slot import.
-    EpochForImport {
-        slot: Slot,
-    },
+    EpochForImport { slot: Slot },
     /// An UPDATE was due, but there is no link to the stale node.
-    UpdateUnsent {
-        to: NodeId,
-        about: NodeId,
-    },
+    UpdateUnsent { to: NodeId, about: NodeId },
     // Replication, on the master.
     /// The master rejected a partial resync.
     NotContinued(NotContinued),
     /// The replication backlog was created, with a new replication id.
-    BacklogMade {
-        replid: ReplId,
-    },
+    BacklogMade { replid: ReplId },
     /// The BGSAVE for a diskless sync is delayed.
     SnapshotDelayed,
     /// The BGSAVE for a diskless sync has started.
     SnapshotBegun,
     /// The diskless snapshot was read from the child's pipe; `replicas` replicas are still
     /// connected.
-    SnapshotRead {
-        replicas: u64,
-    },
+    SnapshotRead { replicas: u64 },
     /// The background RDB transfer succeeded.
     SnapshotDone,
     /// The snapshot was streamed to a replica; the master waits for its REPLCONF ACK.
-    Streamed {
-        replica: Addr,
-    },
+    Streamed { replica: Addr },
     /// The master disconnected a replica that timed out.
-    ReplicaTimedOut {
-        replica: Addr,
-    },
+    ReplicaTimedOut { replica: Addr },
     /// A replica whose ACL user may not run REPLCONF got an error for its ACK, and is disconnected.
     ReplicaAnswered,
     /// The backlog was freed after `after_s` seconds without replicas.
-    BacklogFreed {
-        after_s: u64,
-    },
+    BacklogFreed { after_s: u64 },
     // Persistence and shutdown.
     /// A `save` rule (`changes` changes in `seconds` seconds) triggered a background save.
-    SavePoint {
-        changes: u64,
-        seconds: u64,
-    },
+    SavePoint { changes: u64, seconds: u64 },
     /// A background save has started.
     SaveBegun,
     /// A background save succeeded.
@@ -172,26 +123,15 @@ pub enum Notice {
     /// The RDB file was written to disk.
     Saved,
     /// The dataset was loaded from disk at startup.
-    Loaded {
-        keys: u64,
-        from: LoadedFrom,
-    },
+    Loaded { keys: u64, from: LoadedFrom },
     /// A shutdown was requested.
     ShutdownAsked,
     /// The shutdown waits for replicas to catch up.
     WaitsForReplicas,
     /// At shutdown, a replica is `behind` bytes behind, and its last ACK is `lag_s` seconds old.
-    ReplicaLags {
-        replica: Addr,
-        behind: u64,
-        lag_s: u64,
-        state: ReplicaState,
-    },
+    ReplicaLags { replica: Addr, behind: u64, lag_s: u64, state: ReplicaState },
     /// At shutdown, `ready` of `all` replicas are in sync.
-    ReplicasInSync {
-        ready: u64,
-        all: u64,
-    },
+    ReplicasInSync { ready: u64, all: u64 },
     /// The AOF is fsynced before exit.
     AofForced,
     /// A final RDB snapshot is saved before exit.

@@ -30,33 +30,15 @@ pub trait Study {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Job {
     /// Plays the runs of one seed, searching for the `wanted` properties.
-    Scout {
-        terrain: Terrain,
-        seed: u64,
-        tactic: Tactic,
-        wanted: Vec<Quarry>,
-    },
+    Scout { terrain: Terrain, seed: u64, tactic: Tactic, wanted: Vec<Quarry> },
     /// Minimises the run of one seed that exhibits a property, and writes it as a lesson.
-    Shorten {
-        terrain: Terrain,
-        seed: u64,
-        tactic: Tactic,
-        quarry: Quarry,
-    },
+    Shorten { terrain: Terrain, seed: u64, tactic: Tactic, quarry: Quarry },
     /// Measures one run of a sweep, for one value and seed.
-    Measure {
-        experiment: Experiment,
-        value: String,
-        seed: u64,
-    },
+    Measure { experiment: Experiment, value: String, seed: u64 },
     /// Finds the failure in a run and its time.
     Outline(Run),
     /// Replays a run `tries` times with different seeds, from the time `at` after its first step.
-    Weigh {
-        run: Run,
-        at: Span,
-        tries: u64,
-    },
+    Weigh { run: Run, at: Span, tries: u64 },
     /// Replays a run without and with a changed setting.
     Compare(Run, Change),
     /// Builds the space-time diagram of a run.

@@ -90,9 +90,7 @@ pub enum RoleOnStage {
     /// A master.
     Master,
     /// A replica of the node at port `of`, if its master is known.
-    Replica {
-        of: Option<u16>,
-    },
+    Replica { of: Option<u16> },
     /// A Sentinel.
     Sentinel,
 }

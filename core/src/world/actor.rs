@@ -47,9 +47,7 @@ pub enum Process {
     /// Handling inputs normally.
     Running,
     /// Stopped, as by SIGSTOP; inputs and a due cron tick are deferred.
-    Paused {
-        missed: Missed,
-    },
+    Paused { missed: Missed },
     /// Executing a blocking command; inputs are deferred.
     Busy(Box<Busy>),
     /// Terminated, or its machine crashed; `node` holds the last state.

@@ -38,62 +38,25 @@ pub enum EventKind {
     /// A process or its machine changed state.
     Life(Life),
     /// The owner began to open a connection.
-    Connecting {
-        conn: ConnId,
-        to: Option<ActorId>,
-        service: Service,
-    },
+    Connecting { conn: ConnId, to: Option<ActorId>, service: Service },
     /// The owner accepted a connection.
-    Accepted {
-        conn: ConnId,
-        from: Option<ActorId>,
-        service: Service,
-    },
+    Accepted { conn: ConnId, from: Option<ActorId>, service: Service },
     /// An outgoing connection was established.
-    LinkUp {
-        conn: ConnId,
-        to: Option<ActorId>,
-    },
+    LinkUp { conn: ConnId, to: Option<ActorId> },
     /// An outgoing connection attempt failed.
-    LinkRefused {
-        conn: ConnId,
-    },
+    LinkRefused { conn: ConnId },
     /// The peer closed or reset the connection.
-    LinkClosed {
-        conn: ConnId,
-        by: Option<ActorId>,
-    },
+    LinkClosed { conn: ConnId, by: Option<ActorId> },
     /// The owner closed the connection.
-    Closed {
-        conn: ConnId,
-        to: Option<ActorId>,
-    },
+    Closed { conn: ConnId, to: Option<ActorId> },
     /// The owner sent a packet.
-    Sent {
-        conn: ConnId,
-        to: Option<ActorId>,
-        what: What,
-    },
+    Sent { conn: ConnId, to: Option<ActorId>, what: What },
     /// The owner received a packet.
-    Received {
-        conn: ConnId,
-        from: Option<ActorId>,
-        what: What,
-    },
+    Received { conn: ConnId, from: Option<ActorId>, what: What },
     /// The network lost a segment in transit.
-    Lost {
-        from: ActorId,
-        to: ActorId,
-        what: What,
-        why: Loss,
-    },
+    Lost { from: ActorId, to: ActorId, what: What, why: Loss },
     /// The network is holding a segment back at its sender.
-    Held {
-        from: ActorId,
-        to: ActorId,
-        what: What,
-        why: Hold,
-    },
+    Held { from: ActorId, to: ActorId, what: What, why: Hold },
     /// A node recorded a fact.
     Fact(Box<Fact>),
     /// A client recorded a note.

@@ -37,20 +37,11 @@ const LOOKED_AT_MAX: usize = 16 << 10;
 pub enum Outside {
     /// Opens a connection. `host` is the address by which the client reaches the nodes, if it
     /// differs from their shared one; nodes then announce that address to it.
-    Open {
-        conn: ConnId,
-        to: Port,
-        host: Option<IpAddr>,
-    },
+    Open { conn: ConnId, to: Port, host: Option<IpAddr> },
     /// Sends the bytes of one socket read.
-    Send {
-        conn: ConnId,
-        bytes: Bytes,
-    },
+    Send { conn: ConnId, bytes: Bytes },
     /// Closes a connection.
-    Close {
-        conn: ConnId,
-    },
+    Close { conn: ConnId },
 }
 
 /// A notification from the simulation to an external client.

@@ -16,24 +16,13 @@ use crate::words::{ActorId, Time};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Due {
     /// A server's cron timer; ignored if it belongs to an earlier incarnation.
-    Tick {
-        actor: ActorId,
-        incarnation: u32,
-    },
+    Tick { actor: ActorId, incarnation: u32 },
     /// A client's wake-up; an early one is harmless.
-    Wake {
-        actor: ActorId,
-    },
+    Wake { actor: ActorId },
     /// Another event loop iteration of this incarnation of a process.
-    Turn {
-        actor: ActorId,
-        incarnation: u32,
-    },
+    Turn { actor: ActorId, incarnation: u32 },
     /// The deadline of a blocking command in this incarnation of a process.
-    Free {
-        actor: ActorId,
-        incarnation: u32,
-    },
+    Free { actor: ActorId, incarnation: u32 },
     /// A network arrival or timer.
     Net(NetDue),
 }

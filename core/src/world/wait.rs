@@ -25,19 +25,11 @@ pub enum Waits {
     /// The step is already complete.
     ForNothing,
     /// Waits until the client has no pending commands, at most until `limit`.
-    ForReply {
-        client: ActorId,
-        limit: Time,
-    },
+    ForReply { client: ActorId, limit: Time },
     /// Waits until `limit`.
-    ForTime {
-        limit: Time,
-    },
+    ForTime { limit: Time },
     /// Waits until the condition holds, at most until `limit`.
-    ForCondition {
-        condition: Condition,
-        limit: Time,
-    },
+    ForCondition { condition: Condition, limit: Time },
 }
 
 /// The reason a wait returned.

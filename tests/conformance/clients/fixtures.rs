@@ -1,4 +1,4 @@
-//! Runs the examples of `docs/automated-tests.md`: tests that start their own cluster and kill a
+//! Runs the examples of `docs/test-clients.md`: tests that start their own cluster and kill a
 //! master.
 
 use std::fs;
@@ -16,7 +16,7 @@ use hashslot_tests::{binary, root};
 /// Writes the first `language` code block of the page to `file` in an empty folder, and returns the
 /// folder.
 fn example(language: &str, file: &str) -> PathBuf {
-    example_of("automated-tests", language, file)
+    example_of("test-clients", language, file)
 }
 
 fn example_of(name: &str, language: &str, file: &str) -> PathBuf {
@@ -66,7 +66,7 @@ fn a_test_in_python_kills_a_master() {
 
 #[test]
 fn the_sentinel_client_of_python_follows_a_failover() {
-    let folder = example_of("sentinel", "python", "test_it.py");
+    let folder = example_of("serve", "python", "test_it.py");
     let Some(mut command) = pytest(&folder) else { return };
     passes(&mut command, "1 passed");
 }

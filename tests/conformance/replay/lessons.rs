@@ -31,7 +31,7 @@ const AT_ONCE: usize = 3;
 static TABLE: Mutex<()> = Mutex::new(());
 
 fn page() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/replayed.md")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/real-clusters.md")
 }
 
 /// The replay report of one lesson.
@@ -157,22 +157,15 @@ fn write(on: &str, rows: &[Row]) {
         SHELF.iter().filter_map(row_of).collect()
     };
     let lines: Vec<String> = TARGETS.into_iter().flat_map(rows_of).collect();
+    let (prose, _) = old.split_once("<!-- replay results -->").expect("the page has the marker");
     let text = format!(
-        "# Do real nodes give the same answers?\n\n\
-         Yes. The tests play each lesson on Redis {version} and on {seeds} simulated clusters, and \
-         compare them with\n`hashslot replay LESSON --fast`. *Equal* means that the real nodes did \
-         nothing that no simulated\ncluster did, or that a known rule explains the difference. \
-         *Explained by* names the sections of\n[FIDELITY](FIDELITY.md) with these rules.\n\n\
-         The node timeout is {timeout} ms. *Lines* is the number of steps. [Play lessons on real\n\
-         nodes](targets.md) shows how to do this yourself. The tests write this page\n\
-         (`{TEST}`).\n\n\
-         | lesson | target | lines | outcome | explained by |\n|---|---|---|---|---|\n{}\n",
+        "{prose}<!-- replay results -->\n\n\
+         Redis {version} against {seeds} seeds, with a node timeout of {timeout} ms:\n\n\
+         | lesson | target | steps | outcome | explained by |\n|---|---|---|---|---|\n{}\n",
         lines.join("\n")
     );
     fs::write(page(), text).expect("the page can be written");
 }
-
-const TEST: &str = "tests/conformance/replay/lessons.rs";
 
 #[test]
 fn the_table_lists_every_lesson_as_equal() {
@@ -180,7 +173,7 @@ fn the_table_lists_every_lesson_as_equal() {
     for (lesson, target) in SHELF.iter().flat_map(|lesson| TARGETS.map(|target| (lesson, target))) {
         let head = format!("| `{}` | `{target}` |", lesson.file);
         let row = text.lines().find(|line| line.starts_with(&head));
-        let row = row.unwrap_or_else(|| panic!("docs/replayed.md lacks {head}"));
+        let row = row.unwrap_or_else(|| panic!("docs/real-clusters.md lacks {head}"));
         assert!(row.contains("| equal |"), "{row}");
     }
 }

@@ -1,4 +1,4 @@
-//! The twenty questions of `docs/questions.md`, each answered in a real browser in at most three
+//! The twenty questions of `docs/teach.md`, each answered in a real browser in at most three
 //! actions.
 
 use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme};
@@ -199,7 +199,7 @@ async fn twenty_questions_are_answered_in_three_actions_at_most() {
     let Some(browser) = Browser::start().await else {
         return;
     };
-    let document = include_str!("../../../docs/questions.md");
+    let document = include_str!("../../../docs/teach.md");
     let server = FileServer::start().await;
     let address = format!("{}#lesson=first-five-minutes", server.url);
     let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;

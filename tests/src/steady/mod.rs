@@ -1,5 +1,5 @@
 //! Measures how client libraries behave during cluster faults, and generates the table of
-//! `docs/clients.md`.
+//! `docs/test-clients.md`.
 //!
 //! Each client is a program that writes keys in a loop and reports each command's duration and
 //! result. All clients use the same served cluster at once. After a warm-up, a scenario is applied
@@ -41,7 +41,7 @@ pub fn run(further: &[String]) -> io::Result<()> {
         rows.push(Row::new(situation.title, begun, &calls));
     }
     let names: Vec<&str> = clients.iter().map(|client| client.name.as_str()).collect();
-    table::save(&root().join("docs/clients.md"), &names, &rows)
+    table::save(&root().join("docs/test-clients.md"), &names, &rows)
 }
 
 /// Builds a command from whitespace-separated words, without quoting.

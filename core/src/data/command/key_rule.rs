@@ -37,18 +37,10 @@ pub enum Begin {
 pub enum Find {
     /// Key spec `range`: `lastkey` (relative to the start; negative counts from the end),
     /// `keystep`, and `limit` (if above 1, only `1/limit` of the remaining arguments are keys).
-    Range {
-        last: i32,
-        step: i32,
-        limit: i32,
-    },
+    Range { last: i32, step: i32, limit: i32 },
     /// Key spec `keynum`: an argument holds the number of keys. `count_at` and `first` are relative
     /// to the start.
-    Counted {
-        count_at: i32,
-        first: i32,
-        step: i32,
-    },
+    Counted { count_at: i32, first: i32, step: i32 },
     /// `unknown`: the keys cannot be described by a key spec.
     Unknown,
 }

@@ -56,10 +56,7 @@ pub enum ClientRole {
     /// A client created with `$ client`.
     Named,
     /// The workload generator, with its counts of acknowledged and lost writes.
-    Workload {
-        acknowledged: u64,
-        lost: u64,
-    },
+    Workload { acknowledged: u64, lost: u64 },
     /// The external clients of a served cluster.
     Outside,
 }

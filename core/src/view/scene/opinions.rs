@@ -32,27 +32,13 @@ pub struct Opinions {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Candidacy {
     /// The replica, of this `rank`, will request votes after `left`.
-    Waiting {
-        rank: u64,
-        left: Span,
-    },
+    Waiting { rank: u64, left: Span },
     /// Collecting votes. `needed` is 0 while unknown, as for a Sentinel before the count.
-    Asking {
-        epoch: u64,
-        votes: u64,
-        needed: u64,
-    },
+    Asking { epoch: u64, votes: u64, needed: u64 },
     /// The election was won.
-    Won {
-        epoch: u64,
-        votes: u64,
-        needed: u64,
-    },
+    Won { epoch: u64, votes: u64, needed: u64 },
     /// The election timed out with too few votes.
-    Expired {
-        votes: u64,
-        needed: u64,
-    },
+    Expired { votes: u64, needed: u64 },
     /// The link was down for longer than `cluster-replica-validity-factor` allows.
     DataTooOld,
 }

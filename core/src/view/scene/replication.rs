@@ -29,9 +29,7 @@ pub enum Link {
     /// Waiting for a snapshot.
     Syncing,
     /// Connected. `writes` is the replica's lag in writes; `None` if there are too many to count.
-    Up {
-        writes: Option<u64>,
-    },
+    Up { writes: Option<u64> },
 }
 
 /// The kind of a completed resynchronization.

@@ -24,22 +24,13 @@ pub enum ClientInput {
     /// The time returned by [`super::Client::wakes_at`] was reached.
     Wake,
     /// The connection was established.
-    LinkUp {
-        conn: ConnId,
-    },
+    LinkUp { conn: ConnId },
     /// The connection attempt failed.
-    LinkRefused {
-        conn: ConnId,
-    },
+    LinkRefused { conn: ConnId },
     /// The peer closed or reset the connection.
-    LinkClosed {
-        conn: ConnId,
-    },
+    LinkClosed { conn: ConnId },
     /// Bytes arrived on the connection.
-    Received {
-        conn: ConnId,
-        bytes: Bytes,
-    },
+    Received { conn: ConnId, bytes: Bytes },
 }
 
 /// An output of a client's state machine, performed by the world.
@@ -112,10 +103,7 @@ pub enum Refusal {
 #[derive(Clone, Debug, PartialEq)]
 pub enum ClientNote {
     /// A command was sent to a node.
-    Asked {
-        node: Endpoint,
-        args: Args,
-    },
+    Asked { node: Endpoint, args: Args },
     /// The node replied with a redirect, which the client follows.
     Redirected {
         kind: Redirect,
@@ -136,35 +124,15 @@ pub enum ClientNote {
         timing: Timing,
     },
     /// A command is still unanswered after the waiting threshold (one second by default).
-    Waiting {
-        since: Span,
-    },
+    Waiting { since: Span },
     /// A push: an unsolicited pub/sub message, or an additional reply to one command.
-    Pushed {
-        node: Endpoint,
-        news: Reply,
-        timing: Timing,
-    },
+    Pushed { node: Endpoint, news: Reply, timing: Timing },
     /// The connection to a node failed.
-    Failed {
-        node: Endpoint,
-        how: Failure,
-        then: Then,
-        timing: Timing,
-    },
+    Failed { node: Endpoint, how: Failure, then: Then, timing: Timing },
     /// The slot map was fetched; `changed` tells whether it differed from the cache.
-    CacheRefreshed {
-        from: Endpoint,
-        runs: u32,
-        changed: News,
-    },
+    CacheRefreshed { from: Endpoint, runs: u32, changed: News },
     /// A workload write was acknowledged.
-    WriteAcknowledged {
-        by: Endpoint,
-        key: KeyNumber,
-        value: u64,
-        waited: Span,
-    },
+    WriteAcknowledged { by: Endpoint, key: KeyNumber, value: u64, waited: Span },
     /// A workload read was answered; a value below `acknowledged` is stale.
     ReadAnswered {
         by: Endpoint,
@@ -174,11 +142,7 @@ pub enum ClientNote {
         waited: Span,
     },
     /// A workload command failed. A write may still have been applied.
-    NotAcknowledged {
-        key: KeyNumber,
-        why: Refusal,
-        waited: Span,
-    },
+    NotAcknowledged { key: KeyNumber, why: Refusal, waited: Span },
 }
 
 /// Whether a fetched slot map differs from the cached one.

@@ -68,9 +68,7 @@ impl Place {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EndState {
     /// The SYN was sent, and retransmitted `retries` times.
-    Connecting {
-        retries: u8,
-    },
+    Connecting { retries: u8 },
     /// The connection is established.
     Open,
     /// The socket is closed or does not exist yet.

@@ -74,30 +74,13 @@ pub enum Hazard {
     },
     /// Two masters serve the same `count` slots, of which `slot` is the lowest; `outdated` has not
     /// learned of the greater epoch of `owner`.
-    TwoMasters {
-        slot: Slot,
-        count: u16,
-        outdated: NodeId,
-        owner: NodeId,
-    },
+    TwoMasters { slot: Slot, count: u16, outdated: NodeId, owner: NodeId },
     /// A workload read returned an older value than one acknowledged before it.
-    StaleRead {
-        by: Endpoint,
-        key: KeyNumber,
-        value: Option<u64>,
-        acknowledged: u64,
-    },
+    StaleRead { by: Endpoint, key: KeyNumber, value: Option<u64>, acknowledged: u64 },
     /// A replica returned a value that its master has already replaced.
-    StaleReplica {
-        by: Endpoint,
-        key: Box<str>,
-    },
+    StaleReplica { by: Endpoint, key: Box<str> },
     /// Two clients hold the same lock; each is identified by the value it stored.
-    LockHeldTwice {
-        key: Box<str>,
-        first: Box<str>,
-        second: Box<str>,
-    },
+    LockHeldTwice { key: Box<str>, first: Box<str>, second: Box<str> },
 }
 
 /// The cause of a lost write.
