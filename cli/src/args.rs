@@ -3,29 +3,31 @@
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 #[cfg(unix)]
-use crate::capture::CaptureArgs;
+use crate::commands::capture::CaptureArgs;
 #[cfg(unix)]
-use crate::check::CheckArgs;
-use crate::clean::CleanArgs;
-use crate::completion::CompletionArgs;
-use crate::course::SiteArgs;
-use crate::ctl::CtlArgs;
-use crate::editor::EditorArgs;
-use crate::events::EventsArgs;
-use crate::explore::ExploreArgs;
-use crate::export::ExportArgs;
-use crate::new::NewArgs;
-use crate::odds::OddsArgs;
+use crate::commands::check::CheckArgs;
+use hashslot::course::SiteArgs;
+
+use crate::commands::clean::CleanArgs;
+use crate::commands::completion::CompletionArgs;
+use crate::commands::ctl::CtlArgs;
+use crate::commands::editor::EditorArgs;
+use crate::commands::events::EventsArgs;
+use crate::commands::explore::ExploreArgs;
+use crate::commands::export::ExportArgs;
+use crate::commands::new::NewArgs;
+use crate::commands::odds::OddsArgs;
 #[cfg(unix)]
-use crate::replay::ReplayArgs;
-use crate::results::ResultsArgs;
-use crate::run::RunArgs;
-use crate::serve::{ServeArgs, ServeCommand};
-use crate::shell::ShellArgs;
-use crate::slot::SlotArgs;
-use crate::sweep::SweepArgs;
-use crate::test::TestArgs;
-use crate::variant::VariantArgs;
+use crate::commands::replay::ReplayArgs;
+use hashslot::serve::{ServeArgs, ServeCommand};
+
+use crate::commands::results::ResultsArgs;
+use crate::commands::run::RunArgs;
+use crate::commands::shell::ShellArgs;
+use crate::commands::slot::SlotArgs;
+use crate::commands::sweep::SweepArgs;
+use crate::commands::test::TestArgs;
+use crate::commands::variant::VariantArgs;
 
 const EXAMPLES: &str = "\
 Examples:

@@ -17,7 +17,7 @@ use rcgen::{
 };
 
 /// The names of the PEM files in a certificate directory.
-pub use hashslot_core::study::deploy::secrets::{AUTHORITY, KEY, NODE};
+pub use hashslot_core::analysis::deploy::secrets::{AUTHORITY, KEY, NODE};
 
 /// First and last year of validity. Some clients limit the lifetime of public certificates, but not
 /// of those from a private CA.

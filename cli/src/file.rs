@@ -8,7 +8,7 @@ use std::fs::{self, File, Metadata};
 use std::io::{self, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
 
-use hashslot_core::words::Document;
+use hashslot_core::base::Document;
 
 use crate::failure::Failure;
 use crate::terminal::harmless;

@@ -6,9 +6,9 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use clap::builder::{OsStringValueParser, PossibleValue, TypedValueParser};
+use hashslot_core::base::{Document, nearest};
 use hashslot_core::lab::{SHELF, Shelf};
 use hashslot_core::lesson::Lesson;
-use hashslot_core::words::{Document, nearest};
 
 use crate::errln;
 use crate::failure::Failure;
@@ -118,7 +118,7 @@ pub fn read_lesson(name: &OsStr) -> Result<Lesson, Failure> {
 
 /// Runs a generated lesson and returns its text with the output of each step filled in.
 pub fn with_output(text: &str) -> Result<String, Failure> {
-    hashslot_core::study::export::lesson::played(text).map_err(Failure::new)
+    hashslot_core::analysis::export::lesson::played(text).map_err(Failure::new)
 }
 
 /// Prints a note about directives in the lesson's `config` that have no effect.

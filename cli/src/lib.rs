@@ -3,20 +3,24 @@
 
 pub mod archive;
 pub mod certificates;
-#[cfg(unix)]
-pub mod compare;
+mod compat;
 pub mod course;
 pub mod failure;
 pub mod file;
 pub mod lessons;
-#[cfg(unix)]
-pub mod live;
 pub mod node_settings;
 pub mod output;
 pub mod overwritten;
 pub mod profile;
 pub mod progress;
+#[cfg(unix)]
+pub mod real;
 pub mod serve;
-mod site;
 pub mod terminal;
 pub mod tls;
+mod web_assets;
+
+#[cfg(unix)]
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use compat::{compare, live};

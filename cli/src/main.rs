@@ -3,47 +3,25 @@
 //! Each command is one module. It returns `Ok` or a `Failure`, whose message says what went wrong
 //! and what to do. `main` maps the result to the exit code.
 
+mod analysis_runner;
 mod args;
-#[cfg(unix)]
-mod capture;
-#[cfg(unix)]
-mod check;
-mod clean;
-mod completion;
-mod ctl;
-mod editor;
-mod events;
-mod explore;
-mod export;
-#[cfg(unix)]
-mod line;
-mod new;
-mod news;
-mod odds;
+mod commands;
+mod event_text;
 mod parallel;
 mod prose;
 #[cfg(unix)]
 mod release;
 #[cfg(unix)]
-mod replay;
-mod results;
-mod run;
-mod shell;
-mod slot;
-mod studies;
-mod sweep;
-mod test;
-mod variant;
+mod remote;
 
 use std::io::Write;
 use std::process::ExitCode;
 
-use hashslot::{course, errln, failure, file, lessons, output, overwritten};
-use hashslot::{profile, progress, serve, terminal};
-use hashslot_core::world::forming;
+use hashslot::failure::{Failure, INTERRUPTED};
+use hashslot::{errln, output, progress};
+use hashslot_core::sim::bootstrap;
 
-use args::{Args, Command};
-use failure::{Failure, INTERRUPTED};
+use args::Args;
 
 /// A served cluster makes many small allocations, for which the system allocator on Linux is slow.
 #[cfg(target_os = "linux")]
@@ -56,34 +34,8 @@ const USAGE: u8 = 2;
 fn main() -> ExitCode {
     let args = Args::read();
     progress::start();
-    forming::listen(progress::on_forming);
-    let outcome = match args.command {
-        None => serve::run(&args.serve),
-        Some(Command::Serve(serve)) => serve::run_command(&serve),
-        Some(Command::Ctl(ctl)) => ctl::run(&ctl),
-        Some(Command::Run(run)) => run::run(&run),
-        Some(Command::New(new)) => new::run(&new),
-        Some(Command::Editor(editor)) => editor::run(&editor),
-        Some(Command::Explore(explore)) => explore::run(&explore),
-        Some(Command::Events(events)) => events::run(&events),
-        Some(Command::Odds(odds)) => odds::run(&odds),
-        Some(Command::Sweep(sweep)) => sweep::run(&sweep),
-        Some(Command::Site(site)) => course::run(&site),
-        Some(Command::Test(test)) => test::run(&test),
-        Some(Command::Variant(variant)) => variant::run(&variant),
-        Some(Command::Results(results)) => results::run(&results),
-        #[cfg(unix)]
-        Some(Command::Replay(replay)) => replay::run(&replay),
-        #[cfg(unix)]
-        Some(Command::Check(check)) => check::run(&check),
-        #[cfg(unix)]
-        Some(Command::Capture(capture)) => capture::run(&capture),
-        Some(Command::Export(export)) => export::run(&export),
-        Some(Command::Shell(shell)) => shell::run(&shell),
-        Some(Command::Clean(clean)) => clean::run(&clean),
-        Some(Command::Slot(slot)) => slot::run(&slot),
-        Some(Command::Completion(completion)) => completion::run(&completion),
-    };
+    bootstrap::progress::listen(progress::on_forming);
+    let outcome = commands::run(args);
     progress::stop();
     match outcome.and_then(|()| Ok(output::stdout().flush()?)) {
         Ok(()) | Err(Failure::Left) => ExitCode::SUCCESS,

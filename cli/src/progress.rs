@@ -8,7 +8,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use hashslot_core::world::forming::Forming;
+use hashslot_core::sim::bootstrap::progress::Forming;
 
 use crate::terminal::{Terminal, harmless};
 

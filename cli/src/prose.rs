@@ -3,12 +3,11 @@
 //! Text is split into words, each made of uniformly styled pieces (`**FAIL**.` is one word of two
 //! pieces), and the words fill lines. Without colours, inline code keeps its backticks.
 
+use hashslot::terminal::{Ink, Terminal, harmless};
+use hashslot_core::base::is_cjk;
 use hashslot_core::lab::Shelf;
 use hashslot_core::lesson::{Colour, Inline, Markdown, Node};
-use hashslot_core::words::is_cjk;
 use unicode_width::UnicodeWidthStr;
-
-use crate::terminal::{Ink, Terminal, harmless};
 
 /// A run of text that is never split across lines.
 #[derive(Default)]

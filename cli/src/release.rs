@@ -102,9 +102,9 @@ impl fmt::Display for Release {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_core::study::deploy::Plan;
-    use hashslot_core::study::deploy::shape::Shape;
-    use hashslot_core::world::{Setup, World};
+    use hashslot_core::analysis::deploy::Plan;
+    use hashslot_core::analysis::deploy::topology::Shape;
+    use hashslot_core::sim::{Setup, World};
 
     use super::*;
 

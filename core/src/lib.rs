@@ -1,21 +1,48 @@
-//! A deterministic simulator of Redis Cluster (version 7.0), and everything that teaches with it.
-//!
-//! Layers, each of which may use only those before it:
-//! `words < data < port < server < cluster, sentinel < node < world < lesson, view, explore <
-//! lab < study`.
-//! No clock, socket, thread, file or ambient randomness: time and dice come in, effects go out.
+//! A deterministic simulator of Redis Cluster.
 
-mod cluster;
 mod compat;
-pub mod data;
-pub mod explore;
-pub mod lab;
-pub mod lesson;
-pub mod node;
-mod port;
-mod sentinel;
-mod server;
-pub mod study;
-pub mod view;
-pub mod words;
-pub mod world;
+
+#[allow(deprecated)]
+#[doc(hidden)]
+pub use compat::{data, explore, study, words, world};
+#[doc(inline)]
+pub use {
+    hashslot_analysis as analysis, hashslot_base as base, hashslot_sim as sim,
+    hashslot_store as store,
+};
+
+/// One Redis process as a pure state machine: server, cluster protocol and Sentinel.
+pub mod node {
+    #[doc(inline)]
+    pub use hashslot_node::*;
+
+    #[doc(hidden)]
+    pub use crate::compat::node::*;
+}
+
+/// The interactive lab that the web app drives through requests and responses.
+pub mod lab {
+    #[doc(inline)]
+    pub use hashslot_lab::*;
+
+    #[doc(hidden)]
+    pub use crate::compat::lab::*;
+}
+
+/// Lessons: the Markdown format, its parser and its runner.
+pub mod lesson {
+    #[doc(inline)]
+    pub use hashslot_lab::lesson::*;
+
+    #[doc(hidden)]
+    pub use crate::compat::lesson::*;
+}
+
+/// Views: plain data computed from a world and its trace, for front ends.
+pub mod view {
+    #[doc(inline)]
+    pub use hashslot_lab::view::*;
+
+    #[doc(hidden)]
+    pub use crate::compat::view::*;
+}

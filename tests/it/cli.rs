@@ -164,7 +164,7 @@ fn a_saved_run_loads_to_the_same_digest() {
 #[test]
 fn a_run_with_real_clients_is_played_to_its_end() {
     let folder = folder("recorded");
-    let text_of_run = hashslot_tests::outside::recorded(1);
+    let text_of_run = hashslot_tests::external_clients::recorded(1);
     let (body, end) = text_of_run.trim_end().rsplit_once('\n').unwrap();
     let play = |content: &str, more: &[&str]| {
         fs::write(folder.join("run.session"), content).unwrap();

@@ -11,10 +11,10 @@
 use std::fmt::Write as _;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use hashslot_core::words::{Dice, Span, Time};
-use hashslot_core::world::session::{Moment, Played, Session};
-use hashslot_core::world::step::Step;
-use hashslot_core::world::{Level, Setup, Trace, World};
+use hashslot_core::base::{Dice, Span, Time};
+use hashslot_core::sim::session::{Moment, Played, Session};
+use hashslot_core::sim::step::Step;
+use hashslot_core::sim::{Level, Setup, Trace, World};
 use hashslot_tests::scripts::{Found, each, runs};
 use hashslot_tests::seeds;
 

@@ -58,7 +58,7 @@ fn is_there(name: &str) -> bool {
     }
     match name.strip_prefix("scripts/") {
         Some(_) => root().join("tests").join(name).is_dir(),
-        None => root().join(name).is_file() || root().join("core/src").join(name).is_file(),
+        None => root().join(name).is_file() || root().join("core").join(name).is_file(),
     }
 }
 

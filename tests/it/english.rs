@@ -5,15 +5,15 @@
 use std::collections::BTreeSet;
 use std::net::{Ipv4Addr, SocketAddrV4};
 
+use hashslot_core::base::{ActorId, Addr, EventId, NodeId, Slot, Time};
 use hashslot_core::node::{
     ElectionImpossible, Fact, FullSyncReason, HandoverRefused, Health, ReplicaReason, StateReason,
     UpdateIgnored, VoteIgnored, VoteRefused,
 };
+use hashslot_core::sim::checker::hazard::{Hazard, LostHow};
+use hashslot_core::sim::client::{ClientNote, Failure, Redirect, Then, Timing};
+use hashslot_core::sim::event::{Event, EventKind};
 use hashslot_core::view::{Names, Sentence, english, sentence_of};
-use hashslot_core::words::{ActorId, Addr, EventId, NodeId, Slot, Time};
-use hashslot_core::world::client::{ClientNote, Failure, Redirect, Then, Timing};
-use hashslot_core::world::event::{Event, EventKind};
-use hashslot_core::world::hazard::{Hazard, LostHow};
 use hashslot_digest::Script;
 use hashslot_tests::scripts::{Found, each, scripts};
 

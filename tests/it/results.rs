@@ -5,9 +5,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
+use hashslot_core::base::Span;
 use hashslot_core::lab::{Answer, Ask, Lab, Request, Shown};
 use hashslot_core::lesson::{Block, Lesson, RunnerAsk};
-use hashslot_core::words::Span;
 use hashslot_tests::binary;
 use serde_json::Value;
 

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use hashslot_core::base::Dice;
 use hashslot_core::node::Signal;
-use hashslot_core::words::Dice;
-use hashslot_core::world::condition::Condition;
-use hashslot_core::world::step::Line;
-use hashslot_core::world::{EventKind, Level, Setup, Trace, World};
+use hashslot_core::sim::condition::Condition;
+use hashslot_core::sim::step::Line;
+use hashslot_core::sim::{EventKind, Level, Setup, Trace, World};
 use hashslot_tests::seeds;
 
 const FAULTS: usize = 14;

@@ -6,11 +6,11 @@
 //! measurement can fall anywhere in a cron period, within one period. Cases that do not depend on
 //! the cron must match to a few ms.
 
+use hashslot_core::base::{Dice, Span, Time};
 use hashslot_core::node::{Fact, Health, ReplicaReason};
-use hashslot_core::words::{Dice, Span, Time};
-use hashslot_core::world::event::EventKind;
-use hashslot_core::world::step::{Port, Step};
-use hashslot_core::world::{Level, Setup, Trace, World};
+use hashslot_core::sim::event::EventKind;
+use hashslot_core::sim::step::{Port, Step};
+use hashslot_core::sim::{Level, Setup, Trace, World};
 use hashslot_tests::seeds;
 
 const SEEDS: u64 = 50;

@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use hashslot_core::words::{Slot, Span, quote_arg, split_args};
-use hashslot_core::world::condition::{Condition, Opinion};
-use hashslot_core::world::step::{
+use hashslot_core::base::{Slot, Span, quote_arg, split_args};
+use hashslot_core::sim::condition::{Condition, Opinion};
+use hashslot_core::sim::step::{
     Ask, ClientKind, ClientName, Data, Draw, Line, MessageKind, Name, Offset, Party, Port, Setting,
     Step, Way,
 };
@@ -270,7 +270,7 @@ proptest! {
 
 /// Asserts that a parsed line round-trips, or that the error's span lies within the line or just
 /// after it.
-fn check_place(line: &str, result: Result<Line, hashslot_core::words::TextError>) {
+fn check_place(line: &str, result: Result<Line, hashslot_core::base::TextError>) {
     match result {
         Ok(read) => assert_eq!(Line::parse(&read.to_string()), Ok(read)),
         Err(error) => {

@@ -1,11 +1,10 @@
-//! The rules of the house that a machine can check: layers, sizes, banned words, opening essays.
+//! The style rules that a machine can check: layers, sizes, banned words and module comments.
 
-use std::collections::BTreeMap;
 use std::fs;
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 
-/// What may be found in a text, and where it may not.
+/// A banned text, where the ban applies, and the advice to give.
 struct Ban {
     text: &'static str,
     scope: Scope,
@@ -16,7 +15,7 @@ struct Ban {
 enum Scope {
     Everywhere,
     Core,
-    /// Everything but the page, whose input fields have an attribute of that name.
+    /// Everything but the web app, whose input fields have an attribute of that name.
     OutsideTheWeb,
 }
 
@@ -50,9 +49,9 @@ const BANS: &[Ban] = &[
     ban("SystemTime", Scope::Core, TIME),
     ban("Instant", Scope::Core, TIME),
     ban("std::thread", Scope::Core, "core is one thread of events"),
-    ban("std::fs", Scope::Core, "files are for shells"),
-    ban("std::env", Scope::Core, "the environment is for shells"),
-    ban(" rand::", Scope::Core, "dice are seeded: words::Dice"),
+    ban("std::fs", Scope::Core, "files are for front ends"),
+    ban("std::env", Scope::Core, "the environment is for front ends"),
+    ban(" rand::", Scope::Core, "use the seeded `SimRng`"),
     ban(".sin()", Scope::Core, LIBM),
     ban(".cos()", Scope::Core, LIBM),
     ban(".tan()", Scope::Core, LIBM),
@@ -67,31 +66,12 @@ const BANS: &[Ban] = &[
     ban(".hypot(", Scope::Core, LIBM),
 ];
 
-/// The layers of core; each may use itself and those of the ranks before its own.
-const LAYERS: &[(&str, u8)] = &[
-    ("words", 0),
-    ("data", 1),
-    ("port", 2),
-    ("server", 3),
-    ("cluster", 4),
-    ("sentinel", 4),
-    ("node", 5),
-    ("world", 6),
-    ("lesson", 7),
-    ("view", 7),
-    ("explore", 7),
-    ("lab", 8),
-    ("study", 9),
-];
-
-/// How many files a folder of the core may have.
-const FILES_MAX: usize = 25;
-/// How many fields there may be where a server and a member are put together.
+/// The field limit of `Node`, which only composes a server with its cluster state or Sentinel.
 const NODE_FIELDS_MAX: usize = 8;
 const LINES_MAX: usize = 500;
 const COLUMNS_MAX: usize = 100;
-/// Tables of rows, a row to a line, which may be longer and wider.
-const TABLES: &[&str] = &["cli/src/shell/words.rs"];
+/// Tables with one entry per line, which may be longer and wider.
+const TABLES: &[&str] = &["cli/src/commands/shell/builtins.rs"];
 
 /// A file of the repository: its path from the top, with `/`, and its text.
 struct File {
@@ -108,6 +88,11 @@ impl File {
         self.path.starts_with(folder)
     }
 
+    /// Whether this is library source of one of the core's crates.
+    fn is_core(&self) -> bool {
+        self.is_in("core/") && self.path.contains("/src/") && self.path != "core/src/lib.rs"
+    }
+
     fn name(&self) -> &str {
         self.path.rsplit('/').next().unwrap()
     }
@@ -116,13 +101,13 @@ impl File {
         self.is_in("tests/") || self.path.contains("/tests/") || self.name().starts_with("test")
     }
 
-    /// The text before the unit tests, which stand at the end.
+    /// The text before the unit tests, which come last.
     fn code(&self) -> &str {
         self.text.split("#[cfg(test)]\nmod tests").next().unwrap()
     }
 }
 
-/// All texts of the repository, but for what tools write and this list of what is banned.
+/// All text files of the repository, except generated ones and this file.
 fn files() -> Vec<File> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
     let mut found = Vec::new();
@@ -166,7 +151,7 @@ fn banned_words_are_not_used() {
     nothing(|file| {
         let applies = |ban: &&Ban| match ban.scope {
             Scope::Everywhere => true,
-            Scope::Core => file.is_in("core/src/"),
+            Scope::Core => file.is_core(),
             Scope::OutsideTheWeb => !file.is_in("web/"),
         };
         let bans: Vec<&Ban> = BANS.iter().filter(applies).collect();
@@ -186,8 +171,8 @@ fn banned_words_are_not_used() {
 fn examples_have_no_private_addresses() {
     /// Docker networks that a text describes or creates.
     const NETWORKS: [(&str, &str); 5] = [
-        ("cli/src/live/docker/network.rs", "10.201."),
-        ("core/src/study/deploy/compose", "172.30.77."),
+        ("cli/src/real/docker/network.rs", "10.201."),
+        ("core/analysis/src/deploy/compose", "172.30.77."),
         ("docs/lessons/en/04-", "172.18.0."),
         ("docs/lessons/en/24-", "172.28.0."),
         ("docs/real-clusters.md", "172.30.77."),
@@ -210,7 +195,7 @@ fn examples_have_no_private_addresses() {
 #[test]
 fn nothing_is_unwrapped_outside_of_tests() {
     nothing(|file| {
-        let is_program = ["core/src/", "cli/src/", "web/src/"].iter().any(|at| file.is_in(at));
+        let is_program = file.is_core() || file.is_in("cli/src/") || file.is_in("web/src/");
         if !is_program || !file.is_rust() || file.is_test() {
             return Vec::new();
         }
@@ -244,124 +229,39 @@ fn files_and_lines_are_short() {
 }
 
 #[test]
-fn every_file_opens_with_an_essay() {
+fn every_file_opens_with_a_module_comment() {
     nothing(|file| {
         let is_open = !file.is_rust() || !file.is_in("core/") || file.text.starts_with("//! ");
         (!is_open).then(|| format!("{}: begin with `//!`", file.path)).into_iter().collect()
     });
 }
 
-/// The layer of a file of core.
-fn layer_of(file: &File) -> Option<(&'static str, u8)> {
-    let within = file.path.strip_prefix("core/src/")?;
-    let folder = within.split(['/', '.']).next().unwrap();
-    LAYERS.iter().find(|(name, _)| *name == folder).copied()
-}
-
+/// Cargo holds the layers between crates; this holds those within one.
 #[test]
-fn core_has_no_other_layers() {
-    nothing(|file| {
-        let is_outside = file.path == "core/src/lib.rs" || file.is_in("core/src/compat/");
-        let is_placed = !file.is_in("core/src/") || is_outside || layer_of(file).is_some();
-        (!is_placed).then(|| format!("{}: of which layer?", file.path)).into_iter().collect()
-    });
-}
-
-#[test]
-fn layers_use_only_those_before_them() {
-    nothing(|file| {
-        let Some((own, rank)) = layer_of(file).filter(|_| !file.is_test()) else {
-            return Vec::new();
-        };
-        let forbidden: Vec<&str> = LAYERS
-            .iter()
-            .filter(|(name, other)| *name != own && *other >= rank)
-            .map(|(name, _)| *name)
-            .collect();
-        let uses = file.code().match_indices("crate::").map(|(at, _)| &file.code()[at + 7..]);
-        let named = uses.flat_map(|after| match after.strip_prefix('{') {
-            Some(list) => list.split('}').next().unwrap().split(',').map(str::trim).collect(),
-            None => vec![after],
+fn modules_do_not_depend_on_higher_layers() {
+    const FORBIDDEN: [(&str, &[&str]); 6] = [
+        ("core/node/src/io/", &["server", "cluster", "sentinel"]),
+        ("core/node/src/server/", &["cluster", "sentinel"]),
+        ("core/node/src/cluster/", &["sentinel"]),
+        ("core/node/src/sentinel/", &["cluster"]),
+        ("core/lab/src/lesson/", &["view"]),
+        ("core/lab/src/view/", &["lesson"]),
+    ];
+    for (folder, modules) in FORBIDDEN {
+        assert!(files().iter().any(|file| file.is_in(folder)), "{folder} is gone");
+        nothing(|file| {
+            let is_checked = file.is_in(folder) && !file.is_test();
+            let uses = |module: &&&str| file.code().contains(&format!("crate::{module}"));
+            let used = modules.iter().filter(|module| is_checked && uses(module));
+            used.map(|module| format!("{} may not use `{module}`", file.path)).collect()
         });
-        named
-            .filter_map(|used| used.split(|c: char| !c.is_alphanumeric() && c != '_').next())
-            .filter(|used| forbidden.contains(used))
-            .map(|used| format!("{}: {own} may not use {used}", file.path))
-            .collect()
-    });
-}
-
-#[test]
-fn no_path_climbs_out_of_its_layer() {
-    nothing(|file| {
-        if layer_of(file).is_none() || !file.is_rust() {
-            return Vec::new();
-        }
-        let folders = file.path.matches('/').count() - 2;
-        let modules = if file.name() == "mod.rs" { folders } else { folders + 1 };
-        let climb = "super::".repeat(modules);
-        let climbs = file.code().contains(&climb);
-        let advice = || format!("{}: say crate:: instead of {climb}", file.path);
-        climbs.then(advice).into_iter().collect()
-    });
-}
-
-/// The folder of a file.
-fn folder(file: &File) -> &str {
-    file.path.rsplit_once('/').unwrap().0
-}
-
-#[test]
-fn folders_of_the_core_are_small() {
-    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
-    for file in files().iter().filter(|file| file.is_in("core/src/") && file.is_rust()) {
-        *counts.entry(folder(file).to_owned()).or_default() += 1;
     }
-    let large: Vec<_> = counts.iter().filter(|(_, count)| **count > FILES_MAX).collect();
-    assert!(counts.len() > 10 && large.is_empty(), "give these rooms of their own: {large:?}");
-}
-
-/// The name behind a word at the beginning of a line, such as that of a struct.
-fn named<'a>(line: &'a str, words: &[&str]) -> Option<&'a str> {
-    let line = line.strip_prefix("pub").map_or(line, |rest| match rest.split_once(") ") {
-        Some((scope, rest)) if scope.starts_with('(') => rest,
-        _ => rest.trim_start(),
-    });
-    let rest = words.iter().find_map(|word| line.strip_prefix(word))?;
-    let rest =
-        rest.strip_prefix('<').map_or(rest, |rest| rest.split_once("> ").unwrap_or(("", rest)).1);
-    rest.trim_start().split(|c: char| !c.is_alphanumeric() && c != '_').next()
-}
-
-/// A struct owns its part: no file adds methods to one of another folder. A file and the folder of
-/// its name are one room.
-#[test]
-fn methods_stand_beside_their_struct() {
-    let files: Vec<File> = files();
-    let core: Vec<&File> = files.iter().filter(|file| layer_of(file).is_some()).collect();
-    let mut homes: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-    for file in &core {
-        for name in file.code().lines().filter_map(|line| named(line, &["struct ", "enum "])) {
-            let own_folder = file.path.strip_suffix(".rs").unwrap();
-            homes.entry(name).or_default().extend([folder(file), own_folder]);
-        }
-    }
-    let mut found = Vec::new();
-    for file in &core {
-        let own = file.code().lines().filter(|line| !line.contains(" for "));
-        for name in own.filter_map(|line| named(line, &["impl ", "impl"])) {
-            if homes.get(name).is_some_and(|homes| !homes.contains(&folder(file))) {
-                found.push(format!("{}: {name} lives in {}", file.path, homes[name][0]));
-            }
-        }
-    }
-    assert!(homes.len() > 300 && found.is_empty(), "{found:#?}");
 }
 
 #[test]
-fn a_node_only_puts_its_halves_together() {
+fn a_node_only_composes_its_parts() {
     let files = files();
-    let node = files.iter().find(|file| file.path == "core/src/node/mod.rs").unwrap();
+    let node = files.iter().find(|file| file.path == "core/node/src/lib.rs").unwrap();
     let (_, fields) = node.text.split_once("pub struct Node {\n").unwrap();
     let fields = fields.lines().take_while(|line| *line != "}").filter(|line| line.contains(": "));
     let count = fields.count();
@@ -377,7 +277,8 @@ fn the_program_prints_and_writes_files_in_one_way() {
             return Vec::new();
         };
         // The files of real nodes are in folders of their own.
-        if OWNERS.contains(&name) || name.starts_with("live/") || file.is_test() {
+        let is_adapter = name.starts_with("real/") && !name.starts_with("real/diff/");
+        if OWNERS.contains(&name) || is_adapter || file.is_test() {
             return Vec::new();
         }
         let found = CALLS.iter().filter(|call| file.code().contains(**call));

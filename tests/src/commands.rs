@@ -4,8 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use hashslot_core::data::Spec;
 use hashslot_core::node::specs;
+use hashslot_core::store::Spec;
 
 /// Commands that are implemented but can differ from the real server, each with the difference.
 pub const DIFFERENT: &[(&str, &str)] = &[

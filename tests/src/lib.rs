@@ -1,25 +1,24 @@
 //! Shared test support. The tests are in `it/`, `golden/`, `e2e/` and `conformance/`.
 
-mod binary;
-
-pub use binary::{binary, root};
-
 #[cfg(feature = "browser")]
 pub mod bench;
+mod binary;
 #[cfg(feature = "browser")]
 pub mod browser;
 #[cfg(unix)]
 pub mod bus;
+#[cfg(all(unix, feature = "tools"))]
+pub mod client_matrix;
 pub mod commands;
+#[cfg(unix)]
+pub mod compat;
+pub mod external_clients;
 #[cfg(unix)]
 pub mod fuzz;
 #[cfg(unix)]
-pub mod judges;
-#[cfg(unix)]
 pub mod live;
-pub mod outside;
+pub mod mann_whitney;
 pub mod ports;
-pub mod ranks;
 #[cfg(unix)]
 pub mod real;
 pub mod report;
@@ -27,8 +26,8 @@ pub mod scripts;
 pub mod seeds;
 pub mod served;
 pub mod shape;
-#[cfg(all(unix, feature = "tools"))]
-pub mod steady;
 pub mod trials;
 pub mod user;
 pub mod wait;
+
+pub use binary::{binary, root};

@@ -32,7 +32,7 @@ pub fn scripts() -> Vec<Found> {
 pub fn runs() -> Vec<Found> {
     let outside = |seed: u64| Found {
         name: format!("outside, seed {seed}"),
-        source: crate::outside::recorded(seed),
+        source: crate::external_clients::recorded(seed),
     };
     scripts().into_iter().chain((1..=3).map(outside)).collect()
 }

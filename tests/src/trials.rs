@@ -1,11 +1,11 @@
 //! Failover trials: one master of a six-node cluster is killed at a random time, and its replica
 //! takes over.
 
+use hashslot_core::base::{Dice, Span, Time};
 use hashslot_core::node::{Fact, Version};
-use hashslot_core::words::{Dice, Span, Time};
-use hashslot_core::world::event::EventKind;
-use hashslot_core::world::step::Step;
-use hashslot_core::world::{Level, Setup, Trace, World};
+use hashslot_core::sim::event::EventKind;
+use hashslot_core::sim::step::Step;
+use hashslot_core::sim::{Level, Setup, Trace, World};
 
 /// The milliseconds from the kill to the first PFAIL, the first FAIL, the election's start, and the
 /// promotion.

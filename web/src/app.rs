@@ -9,7 +9,6 @@ use std::rc::Rc;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::asker::Asker;
 use crate::components::course::Course;
 use crate::components::dock::Dock;
 use crate::components::header::Header;
@@ -17,22 +16,23 @@ use crate::components::keys::Keys;
 use crate::components::lesson::LessonColumn;
 use crate::components::mention::{Palette, use_palette, use_pointing};
 use crate::components::notice::Notice;
-use crate::components::says::Says;
 use crate::components::served::ServedColumn;
 use crate::components::share::Share;
 use crate::components::stage::StagePanel;
+use crate::components::status_line::Says;
 use crate::components::terminal::Terminal;
 use crate::components::timeline::Timeline;
 use crate::course::{Entry, use_course};
 use crate::files::use_dropped_files;
 use crate::hooks::{use_keys, use_motion, use_patience, use_title};
 use crate::lab::{Ask, Pause};
+use crate::lab_client::Asker;
+use crate::live_reload::use_written_lesson;
 use crate::model::{Action, Model, Sheet, Trouble};
-use crate::places::{use_address, use_progress};
+use crate::navigation::{use_address, use_progress};
+use crate::polling::use_watching;
 use crate::reveal::is_setup;
-use crate::watching::use_watching;
 use crate::worlds::{Offer, World, Worlds, use_world};
-use crate::written::use_written_lesson;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

@@ -2,16 +2,16 @@
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::{body, document};
-use hashslot_core::words::Document;
+use hashslot_core::base::Document;
 use js_sys::{Array, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Blob, BlobPropertyBag, DragEvent, File, FileList, HtmlAnchorElement, Url};
 use yew::prelude::*;
 
-use crate::asker::Asker;
+use crate::lab_client::Asker;
 use crate::model::Action;
-use crate::places::open_file;
+use crate::navigation::open_file;
 use crate::worlds::{World, Worlds};
 
 /// The maximum size of a file to open, in bytes: a run has to fit into the browser's memory several

@@ -3,18 +3,18 @@
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::{Interval, Timeout};
 use gloo::utils::{document, window};
+use hashslot_core::base::Span;
 use hashslot_core::view::scene::MessageKind;
 use hashslot_core::view::{Direction, Filter};
-use hashslot_core::words::Span;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent, MediaQueryList};
 use yew::prelude::*;
 
-use crate::asker::Asker;
 use crate::components::header::close_menu;
 use crate::lab::{Ask, Shown};
+use crate::lab_client::Asker;
 use crate::model::{Action, Model, Motion, Pace, Sheet, Tab};
-use crate::moves::Move;
+use crate::playback::Move;
 
 /// For how long an event is shown, in ms: a command on its way, any other event, and a decision.
 const COMMAND_MS: u32 = 600;

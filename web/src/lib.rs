@@ -16,27 +16,27 @@
 //! Content-Security-Policy forbids inline styles, so components use classes and SVG attributes.
 
 mod app;
-mod asker;
-pub mod carrier;
 mod components;
 mod course;
 mod crash;
 mod files;
 mod hooks;
 pub mod lab;
-mod memory;
+mod lab_client;
+mod live_reload;
 mod model;
-mod moves;
-mod places;
+mod navigation;
+mod playback;
+mod polling;
 mod reveal;
+mod storage;
 mod study;
 mod texts;
+pub mod transport;
 pub mod trial;
-mod watching;
 pub mod wire;
 mod worker;
 mod worlds;
-mod written;
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -46,7 +46,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 #[wasm_bindgen]
 pub fn start_page(offered: &str) {
     crash::install_panic_hook();
-    memory::show_theme();
+    storage::show_theme();
     let root =
         gloo::utils::document().get_element_by_id("app").expect("index.html has an element #app");
     let offer = match offered {

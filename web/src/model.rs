@@ -6,14 +6,14 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use hashslot_core::base::Layers;
 use hashslot_core::lesson::Sight;
-use hashslot_core::words::Layers;
 use yew::prelude::*;
 
-use crate::carrier::Fate;
 use crate::lab::{Answer, Lesson, Pause, Reason, Redirected, RunnerAsk, Shelved, Shown};
+use crate::polling::present;
 use crate::reveal::{Hold, Revealed, hide_setup};
-use crate::watching::present;
+use crate::transport::Fate;
 
 /// The UI state of one world.
 #[derive(Clone, Default, PartialEq)]

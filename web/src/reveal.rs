@@ -8,7 +8,7 @@ use std::sync::Arc;
 use hashslot_core::lesson::Block;
 
 use crate::lab::{Exchanged, Lesson, LessonState, Pause, Shown};
-use crate::places::has_progress;
+use crate::navigation::has_progress;
 
 /// Holds the lesson column at a block until playback has caught up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,11 +1,11 @@
 //! Direct access to a session, for `make bench` and for the test that compares the digests of this
 //! module with the native ones. Nothing on the page calls it.
 
-use hashslot_core::words::{Span, Time};
-use hashslot_core::world::Level;
-use hashslot_core::world::session::{Budget, Session};
-use hashslot_core::world::setup::Setup;
-use hashslot_core::world::step::{Line, Step};
+use hashslot_core::base::{Span, Time};
+use hashslot_core::sim::Level;
+use hashslot_core::sim::bootstrap::Setup;
+use hashslot_core::sim::session::{Budget, Session};
+use hashslot_core::sim::step::{Line, Step};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 /// A session for benchmarks and tests. By default: three masters with one replica each, a node

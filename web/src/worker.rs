@@ -11,10 +11,9 @@ use std::panic::PanicHookInfo;
 
 use gloo::console;
 use gloo::events::EventListener;
+use hashslot_core::sim::bootstrap::progress::{self, Forming};
 use wasm_bindgen::{JsCast, UnwrapThrowExt};
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
-
-use hashslot_core::world::forming::{self, Forming};
 
 use crate::lab::Lab;
 use crate::texts;
@@ -31,7 +30,7 @@ thread_local! {
 /// Installs the panic hook and the message handler, then reports that the worker is ready.
 pub fn start() {
     std::panic::set_hook(Box::new(report_crash));
-    forming::listen(tell_how_far);
+    progress::listen(tell_how_far);
     let lab = RefCell::new(Lab::with_texts_from(texts::fetch));
     EventListener::new(&scope(), "message", move |event| {
         let event: &MessageEvent = event.unchecked_ref();

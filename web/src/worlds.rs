@@ -10,8 +10,8 @@ use gloo::utils::{history, window};
 use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
-use crate::asker::Asker;
 use crate::lab::mended_address;
+use crate::lab_client::Asker;
 
 /// The URL fragments of the served cluster, and of the in-browser world when no lesson is named.
 const SERVED: &str = "served";

@@ -3,12 +3,12 @@
 //! Browsers cache the files of one build together, so a site with other lessons gets a new build
 //! ID, which is rewritten in every file.
 
+use hashslot_core::base::Digest;
 use hashslot_core::lab::own_key;
-use hashslot_core::words::Digest;
 use serde_json::json;
 
 use super::{Course, Text, address, outline};
-use crate::site;
+use crate::web_assets;
 
 /// The site directory that holds the lesson texts.
 pub const TEXTS: &str = "course";
@@ -24,7 +24,7 @@ pub type File = (String, Vec<u8>);
 
 /// Returns the unmodified files of the web app, with the built-in lessons.
 pub fn page() -> Vec<File> {
-    let files = site::FILES.iter().filter(|file| file.name != NO_JEKYLL);
+    let files = web_assets::FILES.iter().filter(|file| file.name != NO_JEKYLL);
     files.map(|file| (file.name.to_owned(), file.plain.to_vec())).collect()
 }
 
@@ -32,7 +32,7 @@ pub fn page() -> Vec<File> {
 /// `texts`, with their teacher notes.
 pub fn with_course(course: &Course, texts: &[Text], originals: &[Text]) -> Vec<File> {
     let mut files = page();
-    let old = site::build();
+    let old = web_assets::build();
     let mut digest = Digest::new();
     digest.bytes(old.as_bytes());
     for text in texts {

@@ -17,9 +17,9 @@ mod texts;
 
 use std::collections::BTreeSet;
 
+use hashslot_core::base::nearest;
 use hashslot_core::lab::{FIRST_LESSON, Shelf, course_order, own_key};
 use hashslot_core::lesson::{FrontMatter, Lesson};
-use hashslot_core::words::nearest;
 use serde_json::{Value, json};
 
 pub use notes::without_notes;

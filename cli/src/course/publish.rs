@@ -13,7 +13,7 @@ use super::{Course, Folder, Text, broken_references, bundle, directory, scorm, w
 use crate::failure::Failure;
 use crate::file::shown;
 use crate::terminal::Terminal;
-use crate::{archive, output, progress, site};
+use crate::{archive, output, progress, web_assets};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -46,8 +46,8 @@ pub struct SiteArgs {
 }
 
 pub fn run(args: &SiteArgs) -> Result<(), Failure> {
-    if site::FILES.is_empty() {
-        return Err(Failure::new(site::NO_PAGE));
+    if web_assets::FILES.is_empty() {
+        return Err(Failure::new(web_assets::NO_PAGE));
     }
     let (course, files) = match &args.folder {
         Some(folder) => {

@@ -3,9 +3,9 @@
 use std::fs;
 use std::path::Path;
 
+use hashslot_core::base::{TextError, nearest};
 use hashslot_core::lab::Shelf;
 use hashslot_core::lesson::{Diagnostic, Lesson};
-use hashslot_core::words::{TextError, nearest};
 use pulldown_cmark::{Event, Tag};
 
 use super::Folder;

@@ -6,7 +6,7 @@
 //! `scorm.js` reports the finished lessons. The lab itself is only given the identity under which
 //! to store progress.
 
-use hashslot_core::words::Digest;
+use hashslot_core::base::Digest;
 use serde_json::{Value, json};
 
 use super::bundle::File;

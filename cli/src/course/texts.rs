@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use hashslot_core::base::Document;
 use hashslot_core::lesson::{Lesson, kind_of_picture, with_links, with_pictures};
-use hashslot_core::words::Document;
 use percent_encoding::percent_decode_str;
 
 use crate::lessons;

@@ -5,14 +5,17 @@
 //! watch it. The first lines of output give all addresses, for users and for scripts. The server
 //! stops on Ctrl-C or SIGTERM.
 
-mod answer;
 pub mod http;
 mod listen;
 mod negotiate;
+mod preview;
 mod ready;
-pub mod redis;
-mod until;
-mod written;
+pub mod resp;
+mod shutdown;
+mod static_files;
+
+#[doc(hidden)]
+pub use crate::compat::in_serve::*;
 
 use std::io::{self, Write};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener};
@@ -20,16 +23,15 @@ use std::path::PathBuf;
 
 use axum::Router;
 use clap::{Parser, ValueHint};
-use hashslot_core::world::Setup;
-use hashslot_core::world::sentinels::MASTER_NAME;
+use hashslot_core::sim::Setup;
+use hashslot_core::sim::bootstrap::sentinels::MASTER_NAME;
 
 use crate::certificates::AUTHORITY;
 use crate::failure::Failure;
-use crate::site;
-use crate::{errln, output};
-pub use answer::POLICY;
+use crate::{errln, output, web_assets};
 use http::{Guard, Page};
-use redis::{RedisArgs, Served};
+use resp::{RedisArgs, Served};
+pub use static_files::POLICY;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -87,7 +89,7 @@ pub struct ServeCommand {
 pub fn run_command(command: &ServeCommand) -> Result<(), Failure> {
     match &command.lesson {
         Some(lesson) => {
-            written::check(lesson)?;
+            preview::check(lesson)?;
             serve(&command.serve, Some(lesson))
         }
         None => serve(&command.serve, None),
@@ -100,8 +102,8 @@ pub fn run(args: &ServeArgs) -> Result<(), Failure> {
 
 fn serve(args: &ServeArgs, lesson: Option<&PathBuf>) -> Result<(), Failure> {
     let wants_page = !args.redis.no_page;
-    if wants_page && !args.redis.redis && site::FILES.is_empty() {
-        return Err(Failure::new(site::NO_PAGE));
+    if wants_page && !args.redis.redis && web_assets::FILES.is_empty() {
+        return Err(Failure::new(web_assets::NO_PAGE));
     }
     let nodes = args.redis.redis.then(|| args.redis.ports()).flatten();
     args.redis.refuse_contradictions()?;
@@ -126,10 +128,10 @@ fn serve(args: &ServeArgs, lesson: Option<&PathBuf>) -> Result<(), Failure> {
             lines.extend(for_others);
             say(&lines)?;
             open_browser(args, &url);
-            let router = lesson.map_or_else(answer::router, |lesson| {
-                written::router(lesson, Guard::new(args.allow_host.clone(), None))
+            let router = lesson.map_or_else(static_files::router, |lesson| {
+                preview::router(lesson, Guard::new(args.allow_host.clone(), None))
             });
-            until::stopped(serve_http(listener, router))
+            shutdown::stopped(serve_http(listener, router))
         }
         true => serve_cluster(args, listener, &url, for_others),
     }
@@ -142,9 +144,9 @@ fn serve_cluster(
     url: &str,
     for_others: Option<String>,
 ) -> Result<(), Failure> {
-    let orphaned = until::orphaned();
-    let Served { control, thread, setup, secret } = redis::start(&args.redis, args.bind)?;
-    let page = match args.redis.no_page || site::FILES.is_empty() {
+    let orphaned = shutdown::orphaned();
+    let Served { control, thread, setup, secret } = resp::start(&args.redis, args.bind)?;
+    let page = match args.redis.no_page || web_assets::FILES.is_empty() {
         true => Page::None,
         false => Page::Served,
     };
@@ -164,7 +166,7 @@ fn serve_cluster(
     };
     let guard = Guard::new(args.allow_host.clone(), secret);
     let router = http::router(control.clone(), guard, page);
-    let ended = until::stopped(async {
+    let ended = shutdown::stopped(async {
         // Print the addresses only after the signal handlers are installed: a script may stop the
         // server as soon as it reads them.
         say(&lines).map_err(|failure| io::Error::other(failure.to_string()))?;
@@ -177,7 +179,7 @@ fn serve_cluster(
             () = orphaned, if is_for_tests => Ok(()),
         }
     });
-    until::block_on(control.stop())?;
+    shutdown::block_on(control.stop())?;
     match thread.join() {
         Ok(Ok(())) => ended,
         Ok(Err(error)) => Err(Failure::new(format!("the cluster is no longer served: {error}"))),

@@ -1,7 +1,22 @@
-//! Deprecated names of earlier releases. Nothing in hashslot uses them; the layers re-export them
-//! at their old paths, and `tests/released/*/api.rs` checks that they compile.
+//! The paths and names of earlier releases, as deprecated aliases. Nothing in hashslot uses them;
+//! `tests/released/*/api.rs` checks that they compile.
+//!
+//! The compiler warns about a renamed struct. It cannot warn about a re-export, which enums and
+//! tuple structs need so that their variants and constructors stay importable.
 
-#![allow(deprecated)]
+#![allow(deprecated, missing_docs)]
 
-pub(crate) mod removed;
-pub(crate) mod replaced;
+#[deprecated(note = "use `hashslot_core::store`")]
+pub mod data;
+#[deprecated(note = "use `hashslot_core::analysis`")]
+pub mod explore;
+pub mod lab;
+pub mod lesson;
+pub mod node;
+#[deprecated(note = "use `hashslot_core::analysis`")]
+pub mod study;
+pub mod view;
+#[deprecated(note = "use `hashslot_core::base`")]
+pub mod words;
+#[deprecated(note = "use `hashslot_core::sim`")]
+pub mod world;

@@ -1,15 +1,14 @@
 //! Runs the examples of `docs/test-clients.md`: tests that start their own cluster and kill a
 //! master.
 
-use std::fs;
 use std::io::{BufRead, BufReader, Read};
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::sync::mpsc;
-use std::thread;
 use std::time::Duration;
+use std::{fs, thread};
 
-use hashslot_tests::judges::program::{go, node, python};
+use hashslot_tests::compat::program::{go, node, python};
 use hashslot_tests::report::skip;
 use hashslot_tests::{binary, root};
 

@@ -2,8 +2,8 @@
 
 use std::process::Command;
 
-use hashslot_tests::judges::program::{NODES, judge, node, python, run};
-use hashslot_tests::judges::{Options, Servers, Side, has_redis_cli};
+use hashslot_tests::compat::program::{NODES, judge, node, python, run};
+use hashslot_tests::compat::{Options, Servers, Side, has_redis_cli};
 
 fn plays(command: Option<Command>, file: &str, side: Side) {
     let Some(command) = command.filter(|_| has_redis_cli()) else { return };

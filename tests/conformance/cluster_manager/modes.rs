@@ -4,15 +4,14 @@
 //! compared after node addresses and IDs are replaced by names, and for some cases with numbers
 //! masked.
 
-use std::fs;
-use std::thread;
 use std::time::Duration;
+use std::{fs, thread};
 
 use bytes::Bytes;
-use hashslot_core::data::Reply;
-use hashslot_tests::judges::masks::Names;
-use hashslot_tests::judges::redis_cli::{self, Input};
-use hashslot_tests::judges::{Options, Servers, Side, has_redis_cli};
+use hashslot_core::store::Reply;
+use hashslot_tests::compat::redis_cli::{self, Input};
+use hashslot_tests::compat::redis_cli_output::Names;
+use hashslot_tests::compat::{Options, Servers, Side, has_redis_cli};
 use hashslot_tests::real::{Mode, RealServer};
 
 /// Which part of redis-cli's output is compared.

@@ -6,10 +6,10 @@
 use std::thread;
 use std::time::{Duration, Instant};
 
-use hashslot_core::data::Reply;
-use hashslot_core::words::slot_of_key;
-use hashslot_tests::judges::redis_cli::{self, Input};
-use hashslot_tests::judges::{Options, Servers, Side};
+use hashslot_core::base::slot_of_key;
+use hashslot_core::store::Reply;
+use hashslot_tests::compat::redis_cli::{self, Input};
+use hashslot_tests::compat::{Options, Servers, Side};
 
 /// The outputs of redis-cli, each with its transcript name.
 pub type Shown = Vec<(&'static str, String)>;

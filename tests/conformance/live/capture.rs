@@ -13,12 +13,12 @@ use std::{fs, thread};
 
 use bytes::BytesMut;
 use hashslot::lessons::with_output;
-use hashslot::live::{Connection, Process, Program};
-use hashslot_core::data::{Reply, decode_reply};
+use hashslot::real::{Connection, Process, Program};
+use hashslot_core::base::Dice;
 use hashslot_core::lab::setup_of;
 use hashslot_core::lesson::FrontMatter;
-use hashslot_core::words::Dice;
-use hashslot_core::world::World;
+use hashslot_core::sim::World;
+use hashslot_core::store::{Reply, decode_reply};
 use hashslot_tests::wait::{TIMEOUT, eventually};
 use hashslot_tests::{binary, live, ports, seeds};
 use tempfile::TempDir;

@@ -4,12 +4,11 @@
 use std::net::{Ipv4Addr, TcpStream};
 use std::process::Command;
 
-use hashslot::live::Process;
-use hashslot_tests::binary;
-use hashslot_tests::judges::{Options, Servers, Side};
+use hashslot::real::Process;
+use hashslot_tests::compat::{Options, Servers, Side};
 use hashslot_tests::live::program;
-use hashslot_tests::ports;
 use hashslot_tests::wait::eventually;
+use hashslot_tests::{binary, ports};
 use serde_json::Value;
 use tempfile::TempDir;
 

@@ -8,13 +8,13 @@
 use std::thread;
 use std::time::{Duration, Instant};
 
-use hashslot::live::{Cluster, Program};
+use hashslot::real::{Cluster, Program};
+use hashslot_core::base::Dice;
 use hashslot_core::node::Version;
-use hashslot_core::words::Dice;
-use hashslot_core::world::condition::Condition;
-use hashslot_core::world::step::{Line, Port};
+use hashslot_core::sim::condition::Condition;
+use hashslot_core::sim::step::{Line, Port};
 use hashslot_tests::live::program_of;
-use hashslot_tests::ranks::{median, rank_test};
+use hashslot_tests::mann_whitney::{median, rank_test};
 use hashslot_tests::report::retried;
 use hashslot_tests::seeds;
 use hashslot_tests::trials::{QUIET_MS, setup, simulated};

@@ -8,10 +8,10 @@ use std::sync::Arc;
 use std::thread;
 use std::time::Instant;
 
-use hashslot::live::{Cluster, Program, play};
+use hashslot::real::{Cluster, Program, play};
 use hashslot_core::lab::{SHELF, setup_of};
 use hashslot_core::lesson::{Block, Colour, Lesson, render_all};
-use hashslot_core::world::step::{Line, Step};
+use hashslot_core::sim::step::{Line, Step};
 use hashslot_tests::live::{can_cut, program};
 use hashslot_tests::report::retried;
 

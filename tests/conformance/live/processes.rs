@@ -1,15 +1,14 @@
 //! Real nodes as processes: faults have observable effects, and nothing is left behind.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::thread;
 use std::time::{Duration, Instant};
+use std::{fs, thread};
 
-use hashslot::live::{Cluster, Program, Row};
+use hashslot::real::{Cluster, Program, Row};
 use hashslot_core::node::Version;
-use hashslot_core::world::Setup;
-use hashslot_core::world::step::{Line, Port};
+use hashslot_core::sim::Setup;
+use hashslot_core::sim::step::{Line, Port};
 use hashslot_tests::binary;
 use hashslot_tests::live::program;
 

@@ -9,8 +9,8 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use hashslot_core::data::Reply;
-use hashslot_core::words::Dice;
+use hashslot_core::base::Dice;
+use hashslot_core::store::Reply;
 use hashslot_tests::live::grammar::{Grammar, ONLY_WRONG};
 use hashslot_tests::live::program;
 use hashslot_tests::live::random::{CONNECTIONS, Sent, SlotChange, Stage, words};

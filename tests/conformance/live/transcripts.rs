@@ -2,7 +2,7 @@
 //! recording. Messages between real nodes may be reordered, so each transcript gets a second
 //! attempt.
 
-use hashslot::live::Program;
+use hashslot::real::Program;
 use hashslot_tests::live::play::{problems, real, simulated, write_recording};
 use hashslot_tests::live::program;
 use hashslot_tests::live::transcript::Transcript;

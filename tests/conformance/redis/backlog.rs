@@ -4,10 +4,10 @@
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use hashslot_core::data::{Reply, call_len};
+use hashslot_core::base::Dice;
 use hashslot_core::node::Config;
-use hashslot_core::words::Dice;
-use hashslot_tests::real::host::Host;
+use hashslot_core::store::{Reply, call_len};
+use hashslot_tests::real::sim_server::Host;
 use hashslot_tests::real::{Connection, Ends, Mode, RealServer};
 
 use super::call;

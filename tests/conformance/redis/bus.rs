@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 
+use hashslot_core::base::Dice;
 use hashslot_core::node::{Flags, Manual};
-use hashslot_core::words::Dice;
-use hashslot_tests::bus::many::{play_all, shrink};
 use hashslot_tests::bus::play::play;
 use hashslot_tests::bus::random;
 use hashslot_tests::bus::script::{Claim, Link, PEERS, Pieces, Said, Script, Step};
+use hashslot_tests::bus::shrink::{play_all, shrink};
 use hashslot_tests::real::RealServer;
 use hashslot_tests::report::retried;
 

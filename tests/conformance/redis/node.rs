@@ -4,10 +4,10 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use hashslot_core::data::Reply;
-use hashslot_core::words::{ActorId, Span, Time};
-use hashslot_core::world::step::Port;
-use hashslot_core::world::{Level, Setup, Trace, World};
+use hashslot_core::base::{ActorId, Span, Time};
+use hashslot_core::sim::step::Port;
+use hashslot_core::sim::{Level, Setup, Trace, World};
+use hashslot_core::store::Reply;
 use hashslot_tests::real::{Mode, RealServer};
 
 use super::call;

@@ -4,10 +4,10 @@
 use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
-use hashslot_core::data::{Reply, encode_call};
 use hashslot_core::node::Config;
+use hashslot_core::store::{Reply, encode_call};
 use hashslot_tests::real::compare::assert_same_replies;
-use hashslot_tests::real::host::Host;
+use hashslot_tests::real::sim_server::Host;
 use hashslot_tests::real::{Ends, Mode, RealServer};
 use hashslot_tests::report::retry;
 

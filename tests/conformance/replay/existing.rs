@@ -5,10 +5,10 @@ use std::process::Output;
 use std::thread;
 use std::time::Duration;
 
-use hashslot::live::{Cluster, Connection, Program};
-use hashslot_core::data::Reply;
-use hashslot_core::world::Setup;
-use hashslot_core::world::step::Port;
+use hashslot::real::{Cluster, Connection, Program};
+use hashslot_core::sim::Setup;
+use hashslot_core::sim::step::Port;
+use hashslot_core::store::Reply;
 use hashslot_tests::live::program;
 use hashslot_tests::real::{Mode, RealServer};
 

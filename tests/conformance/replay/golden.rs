@@ -13,7 +13,7 @@ use std::path::Path;
 
 use hashslot_core::lesson::Lesson;
 use hashslot_core::node::Version;
-use hashslot_core::world::step::{Line, Step};
+use hashslot_core::sim::step::{Line, Step};
 use hashslot_digest::as_lesson;
 use hashslot_tests::live::{can_cut, program_of};
 use hashslot_tests::report::{retried, retry};

@@ -4,14 +4,14 @@
 
 use std::sync::Arc;
 
-use hashslot::compare::{
+use hashslot::real::diff::{
     Against, Difference, Outcome, Pace, Plan, Report, Simulated, play_on, report, simulate_all,
 };
-use hashslot::live::{Cluster, Program};
+use hashslot::real::{Cluster, Program};
 use hashslot_core::lab::setup_of;
 use hashslot_core::lesson::Lesson;
 use hashslot_core::node::{BrokenRule, Profile};
-use hashslot_core::world::{Setup, World};
+use hashslot_core::sim::{Setup, World};
 use hashslot_tests::live::{can_cut, program};
 use hashslot_tests::report::retry;
 

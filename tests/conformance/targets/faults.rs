@@ -5,11 +5,11 @@ use std::net::TcpStream;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use hashslot::live::{Cluster, Connection, Options, Row, Standing, Target};
-use hashslot_core::data::Reply;
-use hashslot_core::world::Setup;
-use hashslot_core::world::condition::Condition;
-use hashslot_core::world::step::{Line, Port};
+use hashslot::real::{Cluster, Connection, Options, Row, Standing, Target};
+use hashslot_core::sim::Setup;
+use hashslot_core::sim::condition::Condition;
+use hashslot_core::sim::step::{Line, Port};
+use hashslot_core::store::Reply;
 use hashslot_tests::live::{can_cut, engine, program};
 
 pub fn setup(masters: u16, replicas: u16) -> Setup {

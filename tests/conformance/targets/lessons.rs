@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use hashslot::live::{Cluster, Options, Target, play};
+use hashslot::real::{Cluster, Options, Target, play};
 use hashslot_core::lab::{SHELF, setup_of};
 use hashslot_core::lesson::{Colour, Lesson, render_all};
 use hashslot_tests::live::engine::docker;

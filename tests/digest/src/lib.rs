@@ -16,7 +16,7 @@ use std::sync::Arc;
 
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Diagnostic, ErrorCodes, Lesson, update};
-use hashslot_core::world::Session;
+use hashslot_core::sim::Session;
 
 /// The default stage of a script.
 const STAGE: &str = "cluster: { masters: 3, replicas: 1, node-timeout: 2s, seed: 7 }";

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::process::Command;
 
-use hashslot_core::data::Reply;
 use hashslot_core::node::{Config, specs};
+use hashslot_core::store::Reply;
 use hashslot_tests::commands::ABSENT;
 use hashslot_tests::real::compare::assert_same_replies;
-use hashslot_tests::real::host::Host;
+use hashslot_tests::real::sim_server::Host;
 use hashslot_tests::real::{Connection, Mode, RealServer};
 use hashslot_tests::wait::eventually;
 

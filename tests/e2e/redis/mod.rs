@@ -13,7 +13,7 @@ mod tools;
 mod users;
 mod values;
 
-use hashslot_core::data::Reply;
+use hashslot_core::store::Reply;
 use hashslot_tests::real::{Call, Connection, call};
 use hashslot_tests::wait::eventually;
 

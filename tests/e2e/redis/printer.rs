@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-use hashslot_core::data::{self, PrintForm, Protocol};
+use hashslot_core::store::{self, PrintForm, Protocol};
 use hashslot_tests::real::{Mode, RealServer};
 use hashslot_tests::report::skip;
 
@@ -84,7 +84,7 @@ fn assert_prints(server: &RealServer, lines: &[&str], protocol: Protocol) {
         let output = cli.wait_with_output().expect("redis-cli ends");
         let args = call(text);
         let reply = client.call(&args).reply;
-        let printed = data::print_reply(&reply, PrintForm::of_call(&args));
+        let printed = store::print_reply(&reply, PrintForm::of_call(&args));
         assert_eq!(printed, String::from_utf8_lossy(&output.stdout), "{protocol:?}: {text}");
     }
 }

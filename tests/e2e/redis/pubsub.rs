@@ -9,11 +9,11 @@ use std::net::{Ipv4Addr, TcpStream};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use hashslot_core::data::encode_call;
+use hashslot_core::base::{Addr, ConnId, Span, Time, split_args};
 use hashslot_core::node::{
     Config, Effect, Effects, Found, Input, Node, Packet, Profile, Service, Setup,
 };
-use hashslot_core::words::{Addr, ConnId, Span, Time, split_args};
+use hashslot_core::store::encode_call;
 use hashslot_tests::real::{Mode, RealServer};
 use hashslot_tests::wait::{TIMEOUT, eventually};
 

@@ -4,7 +4,7 @@
 use bytes::Bytes;
 use hashslot_core::node::{Config, Switch};
 use hashslot_tests::real::RealServer;
-use hashslot_tests::real::host::Host;
+use hashslot_tests::real::sim_server::Host;
 
 /// Lua scripts, each run with two keys and two arguments.
 #[rustfmt::skip]

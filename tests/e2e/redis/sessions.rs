@@ -1,8 +1,8 @@
 //! Compares one client session on a simulated and a real server, byte for byte, in RESP2 and RESP3.
 
-use hashslot_core::data::{Protocol, Reply};
 use hashslot_core::node::Config;
-use hashslot_tests::real::host::Host;
+use hashslot_core::store::{Protocol, Reply};
+use hashslot_tests::real::sim_server::Host;
 use hashslot_tests::real::{Mode, RealServer};
 
 use super::{call, wait_until_up};

@@ -2,7 +2,7 @@
 
 use hashslot_core::node::{Config, Switch};
 use hashslot_tests::real::compare::assert_same_replies;
-use hashslot_tests::real::host::Host;
+use hashslot_tests::real::sim_server::Host;
 use hashslot_tests::real::{Beginning, Mode, RealServer};
 
 /// Commands whose replies depend on cluster mode.

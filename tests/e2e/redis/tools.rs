@@ -5,9 +5,9 @@ use std::fs;
 use std::io::Write;
 use std::process::{Command, Output, Stdio};
 
-use hashslot_core::data::{Reply, encode_call};
 use hashslot_core::node::Config;
-use hashslot_tests::real::host::Host;
+use hashslot_core::store::{Reply, encode_call};
+use hashslot_tests::real::sim_server::Host;
 use hashslot_tests::real::{Mode, RealServer};
 
 use super::call;

@@ -7,7 +7,7 @@
 use hashslot_core::node::{Config, Switch};
 use hashslot_tests::real::RealServer;
 use hashslot_tests::real::compare::assert_same_replies;
-use hashslot_tests::real::host::Host;
+use hashslot_tests::real::sim_server::Host;
 
 #[derive(Clone, Copy)]
 enum Who {

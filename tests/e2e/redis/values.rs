@@ -2,10 +2,10 @@
 //! payloads.
 
 use bytes::Bytes;
-use hashslot_core::data::{Protocol, Reply, Sizes};
-use hashslot_core::words::Dice;
+use hashslot_core::base::Dice;
+use hashslot_core::store::{Protocol, Reply, Sizes};
 use hashslot_tests::real::RealServer;
-use hashslot_tests::real::calls::Calls;
+use hashslot_tests::real::generator::Calls;
 use hashslot_tests::real::pair::Pair;
 
 use super::{Call, call};

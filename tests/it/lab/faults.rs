@@ -1,8 +1,8 @@
 //! Network faults are shown on the stage until they are healed.
 
+use hashslot_core::base::Span;
 use hashslot_core::lab::{Answer, Ask, Lab, Request};
 use hashslot_core::view::Fault;
-use hashslot_core::words::Span;
 
 fn faults_after(lab: &mut Lab, line: &str) -> Vec<Fault> {
     let ask = Ask::Do { line: line.to_owned() };

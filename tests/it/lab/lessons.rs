@@ -1,10 +1,10 @@
 //! Plays whole lessons through the serialized lab protocol, with the requests that the web app
 //! sends.
 
+use hashslot_core::base::Span;
 use hashslot_core::lab::{Answer, Ask, Pause, SHELF, Shown};
 use hashslot_core::node::Opinion;
 use hashslot_core::view::{Direction, EventKinds, Filter, Moment, Traffic};
-use hashslot_core::words::Span;
 
 use super::page::{Page, has_done, killed};
 

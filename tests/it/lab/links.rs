@@ -2,10 +2,10 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
+use hashslot_core::base::{Digest, Span};
 use hashslot_core::lab::{Answer, Ask, LINK_LEAD, Pause, SHELF};
 use hashslot_core::lesson::RunnerAsk;
 use hashslot_core::view::{Direction, Filter};
-use hashslot_core::words::{Digest, Span};
 
 use super::page::{Page, has_done, killed};
 

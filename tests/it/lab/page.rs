@@ -1,10 +1,10 @@
 //! A test client for the lab. Every request and response goes through JSON, as between the web app
 //! and its worker.
 
+use hashslot_core::base::Span;
 use hashslot_core::lab::{Answer, Ask, Lab, Request, Response, Shown};
 use hashslot_core::lesson::RunnerAsk;
 use hashslot_core::view::Truth;
-use hashslot_core::words::Span;
 
 /// A lab with a client that sends it requests in place of the web app.
 pub struct Page {

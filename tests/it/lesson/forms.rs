@@ -5,7 +5,7 @@ use std::process::Command;
 
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Block, Colour, Lesson, render_all};
-use hashslot_core::world::step::Step;
+use hashslot_core::sim::step::Step;
 use hashslot_tests::binary;
 use serde_json::Value;
 

@@ -114,7 +114,7 @@ fn slow_each_broken_rule_breaks_an_invariant_that_holds_without_it() {
         assert!(replayed(find, rule).contains("Broken: "), "{find}");
         let mended =
             find["lesson"].as_str().unwrap().replace(&format!("broken-rule: {rule}\n"), "");
-        let mended = hashslot_core::study::export::lesson::played(&mended).unwrap();
+        let mended = hashslot_core::analysis::export::lesson::played(&mended).unwrap();
         assert!(mended.contains("$ invariants\nno invariant is broken\n"), "{mended}");
     }
 }

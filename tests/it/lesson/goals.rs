@@ -4,9 +4,9 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
+use hashslot_core::base::Span;
 use hashslot_core::lab::{Answer, Ask, Lab, Pause, Player, Request, Shown};
 use hashslot_core::lesson::{Block, Colour, Finding, Flaw, Lesson, RunnerAsk, render_all};
-use hashslot_core::words::Span;
 
 const LESSON: &str = r#"---
 format: 1

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use hashslot_core::lab::SHELF;
 use hashslot_core::lesson::{Block, Colour, Lesson, render_all};
-use hashslot_core::world::condition::FORMS;
-use hashslot_core::world::step::VERBS;
+use hashslot_core::sim::condition::FORMS;
+use hashslot_core::sim::step::VERBS;
 
 fn docs() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs")

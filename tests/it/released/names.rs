@@ -5,8 +5,8 @@ use std::fs;
 use std::process::Command;
 
 use hashslot_core::lab::SHELF;
-use hashslot_core::world::condition::FORMS;
-use hashslot_core::world::step::{Line, VERBS};
+use hashslot_core::sim::condition::FORMS;
+use hashslot_core::sim::step::{Line, VERBS};
 use hashslot_tests::{binary, root, shape};
 
 use super::{assert_still_there, new_release, releases};

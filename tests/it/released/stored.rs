@@ -9,11 +9,11 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::sync::Arc;
 
-use hashslot_core::data::dataset_digest;
+use hashslot_core::base::Span;
 use hashslot_core::lab::{Answer, Ask, LINK_LEAD, Pause, Player, SHELF, Shown};
 use hashslot_core::lesson::{Block, Lesson, RunnerAsk};
-use hashslot_core::words::Span;
-use hashslot_core::world::session::{Ending, Session};
+use hashslot_core::sim::session::{Ending, Session};
+use hashslot_core::store::dataset_digest;
 use hashslot_tests::binary;
 use serde::{Deserialize, Serialize};
 

@@ -2,8 +2,8 @@
 
 use std::net::TcpStream;
 
+use hashslot_core::base::Span;
 use hashslot_core::lab::{Answer, Ask, Request, Response, Shown, Watched};
-use hashslot_core::words::Span;
 use hashslot_tests::served::Served;
 use hashslot_tests::wait::eventually;
 use tungstenite::client::IntoClientRequest;

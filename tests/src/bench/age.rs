@@ -7,7 +7,7 @@ use std::io;
 
 use super::clients::redis_benchmark;
 use super::{Goal, Measure, median};
-use crate::judges::{Options, Servers, Side, has_redis_cli};
+use crate::compat::{Options, Servers, Side, has_redis_cli};
 
 const PAIRS: usize = 7;
 const CALLS_BEFORE: &str = "10000000";

@@ -9,16 +9,16 @@
 mod age;
 #[cfg(unix)]
 mod clients;
+mod download_size;
+mod external_client;
+mod first_visit;
 mod forming;
 #[cfg(unix)]
 mod groups;
 mod memory;
-mod outside;
-mod page;
-mod play;
+mod playback;
 mod scale;
 mod studies;
-mod weight;
 mod worker;
 mod world;
 
@@ -89,7 +89,7 @@ impl Measure {
 fn measure_native() -> Vec<Measure> {
     let mut measures = scale::measure();
     measures.extend(world::measure());
-    measures.extend(outside::measure());
+    measures.extend(external_client::measure());
     measures
 }
 
@@ -143,11 +143,11 @@ pub async fn run(parts: &[String]) -> io::Result<()> {
 /// Appends the browser benchmarks to `measures`; `None` if no browser is available.
 async fn measure_page(measures: &mut Vec<Measure>) -> io::Result<Option<()>> {
     let server = CommandServer::start();
-    measures.push(weight::measure(&server)?);
-    let Some(soon) = page::measure(&server).await else { return Ok(None) };
+    measures.push(download_size::measure(&server)?);
+    let Some(soon) = first_visit::measure(&server).await else { return Ok(None) };
     measures.extend(soon);
     measures.extend(forming::measure(&server).await);
-    let Some(play) = play::measure(&server).await else { return Ok(None) };
+    let Some(play) = playback::measure(&server).await else { return Ok(None) };
     measures.extend(play);
     Ok(Some(()))
 }

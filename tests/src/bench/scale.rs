@@ -5,9 +5,9 @@
 use std::fs;
 use std::time::Instant;
 
-use hashslot_core::data::Reply;
-use hashslot_core::words::{ActorId, Span, slot_of_key};
-use hashslot_core::world::{Level, Setup, Trace, World};
+use hashslot_core::base::{ActorId, Span, slot_of_key};
+use hashslot_core::sim::{Level, Setup, Trace, World};
+use hashslot_core::store::Reply;
 
 use super::{Goal, Measure, median};
 

@@ -4,7 +4,8 @@ use std::process::Command;
 use std::time::Instant;
 use std::{fs, io};
 
-use hashslot_core::explore::{Ground, Quarry, Tactic, setup};
+use hashslot_core::analysis::random_faults::setup;
+use hashslot_core::analysis::{Ground, Quarry, Tactic};
 use hashslot_core::node::BrokenRule;
 
 use super::{Goal, Measure};

@@ -2,9 +2,9 @@
 
 use std::time::Instant;
 
-use hashslot_core::words::{Dice, Span};
-use hashslot_core::world::step::Step;
-use hashslot_core::world::{Level, Session, Setup, Trace, World};
+use hashslot_core::base::{Dice, Span};
+use hashslot_core::sim::step::Step;
+use hashslot_core::sim::{Level, Session, Setup, Trace, World};
 
 use super::{Goal, Measure};
 

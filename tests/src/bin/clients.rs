@@ -1,14 +1,13 @@
 //! `make clients`: see `hashslot_tests::steady`.
 
-use std::env;
-use std::io;
+use std::{env, io};
 
-use hashslot_tests::steady;
+use hashslot_tests::client_matrix;
 
 fn main() -> io::Result<()> {
     let args: Vec<String> = env::args().skip(1).collect();
     match &args[..] {
-        [flag, port] if flag == "--write" => steady::write_with_redis_rs(port),
-        further => steady::run(further),
+        [flag, port] if flag == "--write" => client_matrix::write_with_redis_rs(port),
+        further => client_matrix::run(further),
     }
 }

@@ -19,11 +19,11 @@ fn main() {
 
 #[cfg(unix)]
 mod stage {
-    use hashslot::live::docker::Docker;
-    use hashslot::live::{Afterwards, Cluster, Options, Program, Target, Trouble};
+    use hashslot::real::docker::Docker;
+    use hashslot::real::{Afterwards, Cluster, Options, Program, Target, Trouble};
     use hashslot_core::node::Version;
-    use hashslot_core::world::Setup;
-    use hashslot_core::world::step::Line;
+    use hashslot_core::sim::Setup;
+    use hashslot_core::sim::step::Line;
 
     pub fn hold() -> Result<(), Trouble> {
         let mut words = std::env::args().skip(1);

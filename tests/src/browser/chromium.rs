@@ -14,8 +14,8 @@ use serde_json::json;
 use thirtyfour::common::capabilities::chromium::ChromiumLikeCapabilities;
 use thirtyfour::{ChromeCapabilities, LoggingPrefsLogLevel, WebDriver};
 
-use super::missing::{self, Programs};
 use super::page::{Page, Screen, Theme};
+use super::prerequisites::{self, Programs};
 use crate::ports;
 use crate::user::is_root;
 
@@ -72,7 +72,7 @@ impl Browser {
     /// Starts Chromium with browser storage allowed or blocked. Returns `None` if it is not
     /// available.
     pub async fn start_with(storage: Storage) -> Option<Browser> {
-        let programs = missing::find_programs()?;
+        let programs = prerequisites::find_programs()?;
         let driver = Driver::start(&programs.chromedriver);
         let url = format!("http://127.0.0.1:{}", driver.port);
         let session = WebDriver::new(url, capabilities(&programs, storage))

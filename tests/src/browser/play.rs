@@ -9,7 +9,7 @@ use hashslot_core::lab::Ask;
 use hashslot_core::lesson::{Block, Predict, Quiz, RunnerAsk};
 use serde_json::json;
 
-use super::hand::Hand;
+use super::input::Hand;
 use super::keyboard::key;
 use super::page::Page;
 use super::twin::{self, Twin};
@@ -103,7 +103,7 @@ impl Player<'_> {
         let untrue = self.twin.untrue(&pictures);
         assert!(untrue.is_empty(), "shown before anybody believed it: {untrue:?}");
         if self.hand == Hand::Mouse {
-            self.twin.ask(Ask::Seek { elapsed: hashslot_core::words::Span::MAX });
+            self.twin.ask(Ask::Seek { elapsed: hashslot_core::base::Span::MAX });
             let believed = twin::believed(self.twin.shown());
             let seen = pictures.iter().any(|picture| !picture.marks.is_empty());
             assert!(seen || believed.is_empty(), "beliefs are shown: {believed:?}");

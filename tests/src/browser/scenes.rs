@@ -135,7 +135,7 @@ fn prediction(asks: &[Ask]) -> String {
     for ask in asks {
         twin.ask(ask.clone());
     }
-    twin.seek(hashslot_core::words::Span::MAX);
+    twin.seek(hashslot_core::base::Span::MAX);
     twin.link()
 }
 

@@ -5,12 +5,12 @@
 //! its failover without playing up to there.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
+use hashslot_core::base::Span;
 use hashslot_core::lab::{Answer, Ask, Lab, Pause, Request, Shown};
 use hashslot_core::lesson::{Lesson, RunnerAsk};
 use hashslot_core::node::Opinion;
-use hashslot_core::words::Span;
-use std::sync::Arc;
 
 use super::recorder::{Mark, Picture};
 
@@ -123,7 +123,7 @@ impl Twin {
             self.seek(Span::from_micros(elapsed.saturating_sub(1)));
             let mut believed = believed(&self.shown);
             self.seek(Span::from_micros(*elapsed));
-            believed.extend(self::believed(&self.shown));
+            believed.extend(super::twin::believed(&self.shown));
             found.extend(marks.difference(&believed).map(|mark| (*elapsed, mark.clone())));
         }
         found

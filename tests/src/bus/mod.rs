@@ -15,12 +15,12 @@
 //! | `look` | what can be seen of a node |
 //! | `play`, `many` | both, step by step; the shortest script of a difference |
 
-pub mod lone;
-pub mod look;
-pub mod many;
+pub mod observe;
 pub mod play;
 pub mod random;
+pub mod real_node;
 pub mod script;
-pub mod served;
+pub mod shrink;
 pub mod side;
+pub mod sim_node;
 pub mod wire;

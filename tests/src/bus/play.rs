@@ -3,14 +3,14 @@
 use std::io;
 use std::time::{Duration, Instant};
 
+use hashslot_core::base::SLOT_COUNT;
 use hashslot_core::node::{Config, Message};
-use hashslot_core::words::SLOT_COUNT;
 
-use super::lone::Lone;
-use super::look::{Seen, call, look, shown};
+use super::observe::{Seen, call, look, shown};
+use super::real_node::{Peers, Served};
 use super::script::{BusPorts, Script, Step, message};
-use super::served::{Peers, Served};
 use super::side::Side;
+use super::sim_node::Lone;
 use crate::real::Beginning;
 
 /// The duration of a step: a real node runs its cron at least twice, after which it is idle.

@@ -1,7 +1,7 @@
 //! Random bus scripts: a plausible initial cluster, followed by arbitrary messages.
 
+use hashslot_core::base::{Dice, slot_of_key};
 use hashslot_core::node::{Flags, Manual};
-use hashslot_core::words::{Dice, slot_of_key};
 
 use super::script::{Claim, Link, NODE, PEERS, PLAYERS, Pieces, STRANGER, Said, Script, Step};
 

@@ -20,7 +20,7 @@ use axum::body::{Body, to_bytes};
 use axum::http::{Request, StatusCode};
 use clap::Parser;
 use hashslot::serve::http::{Guard, Page, router};
-use hashslot::serve::redis::{self, RedisArgs};
+use hashslot::serve::resp::{self, RedisArgs};
 use tokio::runtime::{Builder, Runtime};
 use tokio::time::timeout;
 use tower::ServiceExt;
@@ -45,7 +45,7 @@ fn served() -> &'static Served {
         let port = crate::ports::take(6).to_string();
         let args = ["fuzz", "--redis", "--seed", "1", "--trace", "facts", "--first-port", &port];
         let args = Args::parse_from(args).redis;
-        let served = redis::start(&args, IpAddr::V4(Ipv4Addr::LOCALHOST));
+        let served = resp::start(&args, IpAddr::V4(Ipv4Addr::LOCALHOST));
         let served = served.unwrap_or_else(|failure| panic!("{failure}"));
         let router = router(served.control, Guard::default(), Page::None);
         let runtime = Builder::new_current_thread().enable_all().build();

@@ -4,11 +4,11 @@
 //! value must round-trip through DUMP and RESTORE.
 
 use bytes::{Bytes, BytesMut};
-use hashslot_core::data::{
+use hashslot_core::base::{Time, split_bytes};
+use hashslot_core::store::{
     Context, Keyspace, Protocol, Reply, Role, encode_reply, execute, parse_integer, seal,
     value_digest,
 };
-use hashslot_core::words::{Time, split_bytes};
 
 /// Commands that grow a string to a given offset. They are skipped if an argument exceeds `FAR`.
 const FAR_WRITERS: [&[u8]; 3] = [b"setrange", b"setbit", b"bitfield"];

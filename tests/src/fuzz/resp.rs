@@ -6,9 +6,9 @@
 use std::sync::OnceLock;
 
 use bytes::Bytes;
-use hashslot_core::words::{ConnId, Span};
-use hashslot_core::world::step::Port;
-use hashslot_core::world::{Level, News, Outside, Session, Setup};
+use hashslot_core::base::{ConnId, Span};
+use hashslot_core::sim::step::Port;
+use hashslot_core::sim::{Level, News, Outside, Session, Setup};
 
 const STRANGER: ConnId = ConnId(0);
 const ONLOOKER: ConnId = ConnId(1);

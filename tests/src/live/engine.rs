@@ -3,20 +3,19 @@
 //! No registry is needed, and both targets run the same binary.
 
 use std::collections::{BTreeSet, HashMap};
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::{Mutex, PoisonError};
 use std::thread::sleep;
 use std::time::Duration;
+use std::{fs, io};
 
 use bollard::models::ContainerCreateBody;
 use bollard::query_parameters::{
     CreateContainerOptionsBuilder, ListContainersOptionsBuilder, ListNetworksOptions,
     RemoveContainerOptionsBuilder, RemoveImageOptions,
 };
-use hashslot::live::docker::Docker;
+use hashslot::real::docker::Docker;
 use tokio::runtime::{Builder, Runtime};
 
 use super::program;

@@ -5,9 +5,9 @@
 //! node. A command may be corrupted with an extra, a missing or an odd argument.
 
 use bytes::Bytes;
-use hashslot_core::data::{Group, Spec};
+use hashslot_core::base::Dice;
 use hashslot_core::node::specs;
-use hashslot_core::words::Dice;
+use hashslot_core::store::{Group, Spec};
 
 use crate::real::usage::{Part, parts_of};
 
@@ -256,7 +256,7 @@ impl Grammar {
     fn slot(&self, tag: &str, dice: &mut Dice) -> String {
         match dice.below(4) {
             0 => dice.below(16_384).to_string(),
-            _ => hashslot_core::words::slot_of_key(tag.as_bytes()).to_string(),
+            _ => hashslot_core::base::slot_of_key(tag.as_bytes()).to_string(),
         }
     }
 }

@@ -12,7 +12,7 @@ pub mod transcript;
 
 use std::process::Command;
 
-use hashslot::live::Program;
+use hashslot::real::Program;
 use hashslot_core::node::Version;
 
 use crate::real::version;

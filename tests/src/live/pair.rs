@@ -1,10 +1,10 @@
 //! A real and a simulated cluster that run the same steps.
 
-use hashslot::compare::{Said, simulate};
-use hashslot::live::{Cluster, Noted, Persistence, Program};
-use hashslot_core::words::Span;
-use hashslot_core::world::step::Step;
-use hashslot_core::world::{Level, Setup, Trace, World};
+use hashslot::real::diff::{Said, simulate};
+use hashslot::real::{Cluster, Noted, Persistence, Program};
+use hashslot_core::base::Span;
+use hashslot_core::sim::step::Step;
+use hashslot_core::sim::{Level, Setup, Trace, World};
 
 /// A real and a simulated cluster with the same setup.
 pub struct Pair {

@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
 
-use hashslot::compare::{Said, call_of, kind_of, nodes, simulate};
-use hashslot::live::{Cluster, LogLine, NODES_CONF, Persistence, Program};
+use hashslot::real::diff::{Said, call_of, kind_of, nodes, simulate};
+use hashslot::real::{Cluster, LogLine, NODES_CONF, Persistence, Program};
+use hashslot_core::sim::step::{Line, Port, Step};
+use hashslot_core::sim::{Level, Trace, World};
 use hashslot_core::view::log_of;
-use hashslot_core::world::step::{Line, Port, Step};
-use hashslot_core::world::{Level, Trace, World};
 use serde::{Deserialize, Serialize};
 
 use super::pair::{apply_to_real, without_pushes};

@@ -8,14 +8,14 @@
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use bytes::Bytes;
-use hashslot::compare::{Said, masked, simulate};
-use hashslot::live::{Cluster, Connection, Persistence, Program};
-use hashslot_core::data::{Protocol, Reply, encode_reply};
+use hashslot::real::diff::{Said, masked, simulate};
+use hashslot::real::{Cluster, Connection, Persistence, Program};
+use hashslot_core::base::{Span, Time, quote_arg, slot_of_key};
 use hashslot_core::node::specs;
-use hashslot_core::words::{Span, Time, quote_arg, slot_of_key};
-use hashslot_core::world::paths::Delay;
-use hashslot_core::world::step::{ClientKind, ClientName, Name, Port, Step};
-use hashslot_core::world::{Level, Setup, Trace, World};
+use hashslot_core::sim::network::paths::Delay;
+use hashslot_core::sim::step::{ClientKind, ClientName, Name, Port, Step};
+use hashslot_core::sim::{Level, Setup, Trace, World};
+use hashslot_core::store::{Protocol, Reply, encode_reply};
 
 use super::grammar::{Grammar, Tags};
 
@@ -425,7 +425,7 @@ fn named(name: &str) -> Name {
 
 /// Splits a line into command arguments.
 pub fn words(line: &str) -> Vec<Bytes> {
-    hashslot_core::words::split_args(line).unwrap_or_else(|error| panic!("{line}: {error}"))
+    hashslot_core::base::split_args(line).unwrap_or_else(|error| panic!("{line}: {error}"))
 }
 
 /// Whether a command is in the command table.

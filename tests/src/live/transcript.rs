@@ -19,9 +19,9 @@
 
 use std::{fmt, fs};
 
-use hashslot_core::words::Span;
-use hashslot_core::world::Setup;
-use hashslot_core::world::step::Port;
+use hashslot_core::base::Span;
+use hashslot_core::sim::Setup;
+use hashslot_core::sim::step::Port;
 
 /// A parsed transcript.
 pub struct Transcript {

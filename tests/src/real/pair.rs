@@ -5,16 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::SystemTime;
 
 use bytes::{Bytes, BytesMut};
-use hashslot_core::data::{self, Context, Keyspace, Protocol, Reply, Role, Sizes, Waits};
+use hashslot_core::base::{Time, quote_arg};
 use hashslot_core::node::{Profile, Version};
-use hashslot_core::words::{Time, quote_arg};
+use hashslot_core::store::{self, Context, Keyspace, Protocol, Reply, Role, Sizes, Waits};
 
-use super::calls::{FAR, Tried};
-use super::likeness::{
+use super::arg_values::{Alike, likeness, list_all};
+use super::generator::{FAR, Tried};
+use super::reply_diff::{
     Unlike, leaves, page, unless_drawn, unless_same, unless_same_dump, unless_same_groups,
 };
 use super::version::{is_listed, rows, run, same_code};
-use super::words::{Alike, likeness, list_all};
 use super::{Answer, Call, Connection, RealServer, call};
 
 /// The longest time that a compared command may block.
@@ -82,7 +82,7 @@ impl Pair {
 
     /// The digest of a simulated key's value, as DEBUG DIGEST-VALUE reports it.
     pub fn simulated_digest(&self, key: &[u8]) -> String {
-        data::value_digest(&self.simulated, key)
+        store::value_digest(&self.simulated, key)
     }
 
     /// Runs a script on both servers. On a difference, shrinks the script and panics with it.
@@ -151,7 +151,7 @@ impl Pair {
         if let Alike::Sorted = alike {
             // After an earlier out-of-range parse, real SORT rejects every number. This command
             // clears that state.
-            self.real.call(&self::call("ZADD k x m"));
+            self.real.call(&super::pair::call("ZADD k x m"));
         }
         let (real, simulated) = match alike {
             Alike::Follows(same) => self.follow(call, same),
@@ -255,14 +255,14 @@ impl Pair {
     /// Round-trips a reply through the RESP encoding, giving what a client would decode.
     fn as_heard(&self, reply: &Reply) -> Reply {
         let mut bytes = BytesMut::new();
-        data::encode_reply(reply, self.protocol, &mut bytes);
-        let heard = data::decode_reply(&mut bytes).expect("it was encoded");
+        store::encode_reply(reply, self.protocol, &mut bytes);
+        let heard = store::decode_reply(&mut bytes).expect("it was encoded");
         heard.expect("it is whole")
     }
 
     fn unless_equal(&self, real: &Answer, simulated: &Reply) -> Option<Unlike> {
         let mut bytes = BytesMut::new();
-        data::encode_reply(simulated, self.protocol, &mut bytes);
+        store::encode_reply(simulated, self.protocol, &mut bytes);
         let text = |bytes: &[u8]| bytes.escape_ascii().to_string();
         (real.bytes != bytes).then(|| (text(&real.bytes), text(&bytes)))
     }

@@ -1,6 +1,6 @@
 //! Parses a command's usage string as a grammar: `key [NX|XX] [member ...]`.
 
-use hashslot_core::words::Dice;
+use hashslot_core::base::Dice;
 
 /// An element of a usage string.
 pub enum Part {

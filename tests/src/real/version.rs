@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use bytes::Bytes;
-use hashslot_core::data::{self, Args, Context, Keyspace, Outcome, Reply, Row};
 use hashslot_core::node::{Profile, Version};
+use hashslot_core::store::{self, Args, Context, Keyspace, Outcome, Reply, Row};
 
 use crate::binary::root;
 
@@ -20,7 +20,7 @@ pub fn program(version: Version) -> PathBuf {
 pub fn rows(version: Version) -> impl Iterator<Item = &'static Row> {
     let additions = Profile::of(version).additions;
     let is_changed = move |row: &&Row| additions.rows().any(|other| other.name == row.name);
-    additions.rows().chain(data::rows().filter(move |row| !is_changed(row)))
+    additions.rows().chain(store::rows().filter(move |row| !is_changed(row)))
 }
 
 /// Executes a command with this version's behavior.
@@ -31,7 +31,7 @@ pub fn run(
     call: &[Bytes],
 ) -> Outcome {
     match Profile::of(version).additions.row(call) {
-        None => data::execute(keyspace, context, call),
+        None => store::execute(keyspace, context, call),
         Some(row) => match row.check_arity(call) {
             Some(error) => error.into(),
             None => row.execute(keyspace, context, &Args::from(call)),

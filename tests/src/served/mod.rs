@@ -3,13 +3,13 @@
 #![allow(clippy::unwrap_used)]
 
 mod http;
-mod wire;
+mod raw_client;
 
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, ExitStatus, Stdio};
 
 pub use http::Http;
-pub use wire::Wire;
+pub use raw_client::Wire;
 
 use crate::wait::eventually;
 use crate::{binary, ports};

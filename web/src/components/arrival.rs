@@ -3,10 +3,10 @@
 
 use yew::prelude::*;
 
-use crate::asker::Asker;
 use crate::lab::Ask;
+use crate::lab_client::Asker;
 use crate::model::Arrival;
-use crate::places::{go, resume, start_again};
+use crate::navigation::{go, resume, start_again};
 
 /// Renders the banner above the lesson. `key` is the lesson's storage key.
 pub fn arrival(arrival: &Arrival, key: Option<&str>, has_progress: bool, asker: &Asker) -> Html {

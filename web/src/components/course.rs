@@ -5,11 +5,11 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 use super::sheet::SheetPanel;
-use crate::asker::use_asker;
 use crate::lab::Shelved;
-use crate::memory;
+use crate::lab_client::use_asker;
 use crate::model::Action;
-use crate::places::go;
+use crate::navigation::go;
+use crate::storage;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -24,7 +24,7 @@ pub fn Course(props: &Props) -> Html {
     let on_begin = {
         let (asker, forgotten, lessons) = (asker.clone(), forgotten.clone(), props.lessons.clone());
         move |_: MouseEvent| {
-            let known = memory::forget(lessons.iter().map(|lesson| lesson.id.as_str()));
+            let known = storage::forget(lessons.iter().map(|lesson| lesson.id.as_str()));
             forgotten.set(Some(Rc::new(known)));
             if let Some(first) = lessons.first() {
                 go(&format!("lesson={}", first.id), &asker);
@@ -34,7 +34,7 @@ pub fn Course(props: &Props) -> Html {
     let on_undo = {
         let (asker, forgotten) = (asker.clone(), forgotten.clone());
         move |_: MouseEvent| {
-            memory::remember(forgotten.iter().flat_map(|known| known.iter()));
+            storage::remember(forgotten.iter().flat_map(|known| known.iter()));
             go("", &asker);
             asker.tell(Action::OpenSheet(None));
         }

@@ -12,8 +12,8 @@ use yew::prelude::*;
 use super::goal_checks::checks;
 use super::prediction::show_answer;
 use super::prose::{line_of, prose};
-use crate::asker::{Asker, use_asker};
 use crate::lab::{Ask, RunnerAsk};
+use crate::lab_client::{Asker, use_asker};
 use crate::model::Action;
 
 #[derive(Properties, PartialEq)]

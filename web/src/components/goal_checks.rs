@@ -1,10 +1,10 @@
 //! The checklist of a goal's conditions. A condition on cluster state is drawn as a small node
 //! card.
 
+use hashslot_core::base::Span;
 use hashslot_core::lab::Check;
 use hashslot_core::lesson::{Wanted, What};
-use hashslot_core::words::Span;
-use hashslot_core::world::condition::{Condition, Opinion};
+use hashslot_core::sim::condition::{Condition, Opinion};
 use yew::prelude::*;
 
 use super::mention::words;

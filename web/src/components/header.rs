@@ -3,9 +3,9 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use hashslot_core::base::Span;
 use hashslot_core::lesson::{Block, Node};
 use hashslot_core::node::Version;
-use hashslot_core::words::Span;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement};
 use yew::prelude::*;
@@ -13,13 +13,13 @@ use yew::prelude::*;
 use super::chosen;
 use super::study_button::study_button;
 use super::world_switch::WorldSwitch;
-use crate::asker::{Asker, use_asker};
 use crate::course::Entry;
 use crate::files;
 use crate::lab::Lesson;
-use crate::memory::{Progress, is_finished_on_platform, own_lessons};
+use crate::lab_client::{Asker, use_asker};
 use crate::model::{Action, Arrival, Sheet, Tab};
-use crate::places::{open_file, start_again};
+use crate::navigation::{open_file, start_again};
+use crate::storage::{Progress, is_finished_on_platform, own_lessons};
 use crate::worlds::{Offer, World, Worlds};
 
 #[derive(Properties, PartialEq)]

@@ -5,11 +5,11 @@ use yew::prelude::*;
 use super::pace::PaceList;
 use super::sheet::SheetPanel;
 use super::speed::SpeedList;
-use crate::asker::use_asker;
 use crate::lab::Shown;
-use crate::memory;
+use crate::lab_client::use_asker;
 use crate::model::{Action, Pace};
-use crate::watching::present;
+use crate::polling::present;
+use crate::storage;
 
 /// The keyboard shortcuts and their descriptions, grouped by topic.
 const KEYS: [(&str, &[(&str, &str)]); 3] = [
@@ -53,12 +53,12 @@ pub struct Props {
 #[component]
 pub fn Keys(props: &Props) -> Html {
     let asker = use_asker();
-    let chosen = use_state(|| memory::theme().unwrap_or_default());
+    let chosen = use_state(|| storage::theme().unwrap_or_default());
     let on_theme = {
         let chosen = chosen.clone();
         Callback::from(move |event: Event| {
             if let Some(theme) = super::chosen(&event) {
-                memory::set_theme(&theme);
+                storage::set_theme(&theme);
                 chosen.set(theme);
             }
         })

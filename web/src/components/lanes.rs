@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use hashslot_core::words::Span;
+use hashslot_core::base::Span;
 use yew::prelude::*;
 
 use super::track::tone;
 use crate::lab::{Lane, Shown};
-use crate::moves::Move;
+use crate::playback::Move;
 
 /// The number of lanes shown; the rest are in a collapsed list.
 const LANES_MAX: usize = 3;

@@ -22,12 +22,12 @@ use super::prediction::Prediction;
 use super::prose::Prose;
 use super::quiz::QuizBlock;
 use super::transcript::transcript;
-use crate::asker::{Asker, use_asker};
 use crate::course::{self, Entry};
 use crate::hooks::use_is_printing;
 use crate::lab::{Ask, Lesson, Pause, RunnerAsk};
+use crate::lab_client::{Asker, use_asker};
 use crate::model::{Action, Arrival, Tab, Trouble};
-use crate::places::has_progress;
+use crate::navigation::has_progress;
 use crate::reveal::Revealed;
 
 #[derive(Properties, PartialEq)]

@@ -5,7 +5,7 @@ use hashslot_core::lesson::{Look, Sight};
 use yew::prelude::*;
 
 use super::lesson::open_sight;
-use crate::asker::{Asker, use_asker};
+use crate::lab_client::{Asker, use_asker};
 use crate::model::Action;
 
 #[derive(Properties, PartialEq)]

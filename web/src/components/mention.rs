@@ -7,11 +7,11 @@ use std::sync::Arc;
 
 use gloo::events::EventListener;
 use gloo::utils::document;
+use hashslot_core::base::{Slot, quote_arg, slot_of_key};
 use hashslot_core::lesson::Block;
 use hashslot_core::node::spec_of;
+use hashslot_core::sim::step::{Line, Step};
 use hashslot_core::view::owner_in;
-use hashslot_core::words::{Slot, quote_arg, slot_of_key};
-use hashslot_core::world::step::{Line, Step};
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;

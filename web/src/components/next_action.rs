@@ -5,8 +5,8 @@ use web_sys::ScrollLogicalPosition;
 use yew::prelude::*;
 
 use super::lesson::{element, scroll_to};
-use crate::asker::use_asker;
 use crate::lab::{Ask, RunnerAsk};
+use crate::lab_client::use_asker;
 
 /// The action that the bar offers.
 #[derive(Clone, Debug, PartialEq)]

@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use crate::asker::Asker;
+use crate::lab_client::Asker;
 use crate::model::Action;
 
 #[derive(Properties, PartialEq)]

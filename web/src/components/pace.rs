@@ -4,7 +4,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-use crate::asker::use_asker;
+use crate::lab_client::use_asker;
 use crate::model::{Action, Pace};
 
 /// The selectable playback speeds, with their labels.

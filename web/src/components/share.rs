@@ -6,9 +6,9 @@ use web_sys::{HtmlDocument, HtmlInputElement};
 use yew::prelude::*;
 
 use super::sheet::SheetPanel;
-use crate::asker::{use_answer, use_asker};
 use crate::files;
 use crate::lab::{Answer, Ask};
+use crate::lab_client::{use_answer, use_asker};
 
 /// The link length, in bytes, above which the dialog warns: some messaging apps truncate longer
 /// links.

@@ -4,7 +4,7 @@
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
-use crate::asker::use_asker;
+use crate::lab_client::use_asker;
 use crate::model::Action;
 
 #[derive(Properties, PartialEq)]

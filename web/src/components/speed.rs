@@ -4,8 +4,8 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-use crate::asker::use_asker;
 use crate::lab::Ask;
+use crate::lab_client::use_asker;
 
 /// The selectable speeds, in percent of real time.
 const SPEEDS: [u32; 7] = [10, 50, 100, 200, 500, 1_000, 10_000];

@@ -1,11 +1,11 @@
 //! The button that opens the Experiments sheet with the current run.
 
-use hashslot_core::study::Run;
-use hashslot_core::words::Span;
+use hashslot_core::analysis::Run;
+use hashslot_core::base::Span;
 use yew::prelude::*;
 
-use crate::asker::Asker;
 use crate::lab::{Answer, Ask};
+use crate::lab_client::Asker;
 use crate::model::Action;
 use crate::study;
 

@@ -11,11 +11,11 @@ use super::lanes::Lanes;
 use super::speed::SpeedList;
 use super::spoken;
 use super::track::Track;
-use crate::asker::use_asker;
 use crate::lab::{Clock, Shown};
+use crate::lab_client::use_asker;
 use crate::model::{FarEnd, Motion};
-use crate::moves::Move;
-use crate::watching::present;
+use crate::playback::Move;
+use crate::polling::present;
 
 /// The step buttons: element ID, label, icon path, direction and event filter.
 const STEPS: [(&str, &str, &str, Direction, Filter); 2] = [

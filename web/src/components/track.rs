@@ -7,14 +7,14 @@
 
 use std::rc::Rc;
 
+use hashslot_core::base::Span;
 use hashslot_core::view::{Direction, Filter, Moment};
-use hashslot_core::words::Span;
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::stage::{Font, use_size};
 use crate::lab::{Mark, Shown};
-use crate::moves::Move;
+use crate::playback::Move;
 
 /// The start and end of the bar, in percent of its width.
 const BEGIN: f64 = 1.5;

@@ -1,8 +1,8 @@
 //! The tab "What if?": this run, beside the same run with another setting.
 
-use hashslot_core::study::{Change, Comparison, Job, Once, Outcome, Side};
+use hashslot_core::analysis::{Change, Comparison, Job, Once, Outcome, Side};
+use hashslot_core::base::Span;
 use hashslot_core::view::Told;
-use hashslot_core::words::Span;
 use yew::prelude::*;
 
 use super::form::{Filled, SETTINGS, choice, field, form, suggesting};

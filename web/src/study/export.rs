@@ -1,8 +1,8 @@
 //! The Export tab: saves the run, its cluster and its drawings as files.
 
 use gloo::utils::document;
-use hashslot_core::study::export::Format;
-use hashslot_core::study::{Job, Once, Outcome};
+use hashslot_core::analysis::export::Format;
+use hashslot_core::analysis::{Job, Once, Outcome};
 use yew::prelude::*;
 
 use super::picture;

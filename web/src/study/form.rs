@@ -2,9 +2,9 @@
 
 use std::str::FromStr;
 
+use hashslot_core::analysis::{Study, Terrain};
+use hashslot_core::base::Span;
 use hashslot_core::node::Version;
-use hashslot_core::study::{Study, Terrain};
-use hashslot_core::words::Span;
 use web_sys::Element;
 use yew::prelude::*;
 

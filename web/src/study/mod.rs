@@ -4,12 +4,12 @@
 //! are kept while it is closed.
 
 mod compare;
-mod crew;
 mod export;
 mod form;
 mod messages;
 mod odds;
 mod picture;
+mod pool;
 mod search;
 mod sheet;
 mod sweep;
@@ -19,8 +19,8 @@ use std::cell::RefCell;
 
 use gloo::events::EventListener;
 use gloo::utils::{body, document};
-use hashslot_core::study::{Job, Run};
-use hashslot_core::words::Span;
+use hashslot_core::analysis::{Job, Run};
+use hashslot_core::base::Span;
 use wasm_bindgen::prelude::*;
 use yew::{AppHandle, Callback};
 

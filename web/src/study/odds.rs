@@ -1,6 +1,6 @@
 //! The tab "Point of no return": how likely the failure of this run was at each moment.
 
-use hashslot_core::study::{Odds, OddsReport, Point};
+use hashslot_core::analysis::{Odds, OddsReport, Point};
 use yew::prelude::*;
 
 use super::form::{Filled, choice, form};

@@ -4,7 +4,7 @@
 //! attributes.
 
 use gloo::utils::{document, window};
-use hashslot_core::study::export::escape_lines;
+use hashslot_core::analysis::export::escape_lines;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{

@@ -1,10 +1,9 @@
 //! The tab "Find a way to lose data": random faults, until each hazard has a short run.
 
-use hashslot_core::explore::{Quarry, Tactic};
+use hashslot_core::analysis::{Found, Quarry, Search, Seeds, Story, Tactic, Terrain};
 use hashslot_core::node::BrokenRule;
-use hashslot_core::study::{Found, Search, Seeds, Story, Terrain};
+use hashslot_core::sim::condition::Condition;
 use hashslot_core::view::counted;
-use hashslot_core::world::condition::Condition;
 use yew::prelude::*;
 
 use super::form::{Filled, choice, form, suggesting, terrain_fields};

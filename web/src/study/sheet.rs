@@ -1,7 +1,7 @@
 //! The Experiments dialog and its tabs. A hidden tab keeps its state and keeps computing.
 
-use hashslot_core::study::Run;
-use hashslot_core::words::Span;
+use hashslot_core::analysis::Run;
+use hashslot_core::base::Span;
 use web_sys::{Element, HtmlDialogElement};
 use yew::prelude::*;
 

@@ -1,6 +1,6 @@
 //! The tab "Many runs": the same failure in many clusters, as histograms for each value.
 
-use hashslot_core::study::{Experiment, QUANTITIES, Quantity, Series, Spread, Sweep, histogram};
+use hashslot_core::analysis::{Experiment, QUANTITIES, Quantity, Series, Spread, Sweep, histogram};
 use yew::prelude::*;
 
 use super::form::{Filled, SETTINGS, field, form, suggesting, terrain_fields};

@@ -4,10 +4,10 @@ use std::cell::{Ref, RefCell};
 use std::rc::Rc;
 
 use gloo::timers::callback::Interval;
-use hashslot_core::study::Study;
+use hashslot_core::analysis::Study;
 use yew::prelude::*;
 
-use super::crew::Crew;
+use super::pool::Crew;
 
 /// The interval at which a running study is rendered again, in ms.
 const DRAWN_EVERY_MS: u32 = 250;

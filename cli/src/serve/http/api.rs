@@ -7,17 +7,17 @@ use axum::body::Bytes;
 use axum::extract::{Query, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use hashslot_core::base::Span;
+use hashslot_core::sim::session::Session;
 use hashslot_core::view::{self, Names, Stage, Told, is_news, rule_of, tell};
-use hashslot_core::words::Span;
-use hashslot_core::world::session::Session;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::World;
 use super::error::Problem;
 use super::metrics::slots_of;
-use crate::serve::redis::clock::{Flow, speed_percent};
-use crate::serve::redis::control::{ClockChange, Snapshot};
+use crate::serve::resp::clock::{Flow, speed_percent};
+use crate::serve::resp::control::{ClockChange, Snapshot};
 
 const EVENTS_DEFAULT: usize = 100;
 const EVENTS_MAX: usize = 10_000;

@@ -7,8 +7,8 @@ use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde_json::json;
 
-use crate::serve::redis::control::Gone;
-use crate::serve::redis::status::Refused;
+use crate::serve::resp::control::Gone;
+use crate::serve::resp::status::Refused;
 
 /// An API error: an HTTP status, a message and a help text.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -14,8 +14,8 @@ use hashslot_core::view::{self, NodeOnStage, RoleOnStage, Truth};
 use super::World;
 use super::api::seconds;
 use super::error::Problem;
-use crate::serve::redis::clock::Flow;
-use crate::serve::redis::control::Snapshot;
+use crate::serve::resp::clock::Flow;
+use crate::serve::resp::control::Snapshot;
 
 struct OfServer {
     name: &'static str,
@@ -154,7 +154,7 @@ fn is(claim: bool) -> f64 {
 }
 
 pub(super) fn slots_of(node: &NodeOnStage) -> u32 {
-    let len = |range: &hashslot_core::words::SlotRange| {
+    let len = |range: &hashslot_core::base::SlotRange| {
         range.last.index() as u32 - range.first.index() as u32 + 1
     };
     node.slots.iter().map(len).sum()

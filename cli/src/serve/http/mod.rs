@@ -24,9 +24,8 @@ use tokio::sync::Semaphore;
 
 pub use guard::Guard;
 
-use super::answer;
-use super::answer::POLICY;
-use super::redis::control::Control;
+use super::resp::control::Control;
+use super::static_files::{self, POLICY};
 
 /// Maximum size of a request body.
 const BODY_BYTES_MAX: usize = 64 << 10;
@@ -67,7 +66,7 @@ pub fn router(control: Control, guard: Guard, page: Page) -> Router {
         .route("/api/{*rest}", any(api::nothing))
         .method_not_allowed_fallback(api::wrong_method);
     let routes = match page {
-        Page::Served => routes.fallback_service(answer::router()),
+        Page::Served => routes.fallback_service(static_files::router()),
         Page::None => routes.fallback(api::nothing),
     };
     routes

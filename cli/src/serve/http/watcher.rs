@@ -2,8 +2,8 @@
 
 use hashslot_core::lab::{Answer, Ask, Clock, Lab, Request, Response, Served};
 
-use crate::serve::redis::clock::{Flow, is_speed};
-use crate::serve::redis::control::{ClockChange, Control, Gone, Snapshot};
+use crate::serve::resp::clock::{Flow, is_speed};
+use crate::serve::resp::control::{ClockChange, Control, Gone, Snapshot};
 
 /// The lab of one WebSocket client, and its handle to the served cluster.
 pub struct Watcher {

@@ -1,8 +1,8 @@
 //! One cell of the node views matrix: its icon, its staleness and its description.
 
+use hashslot_core::base::SlotRange;
 use hashslot_core::node::Opinion;
 use hashslot_core::view::{BeliefOf, Beliefs, RoleOnStage, Truth, spoken_ms};
-use hashslot_core::words::SlotRange;
 use yew::prelude::*;
 
 /// The number of steps in which the arc around an icon fills up; a full arc means node-timeout.
@@ -162,7 +162,7 @@ mod tests {
         for line in lines {
             ask(Ask::Do { line: (*line).to_owned() });
         }
-        ask(Ask::Seek { elapsed: hashslot_core::words::Span::MAX });
+        ask(Ask::Seek { elapsed: hashslot_core::base::Span::MAX });
         match ask(Ask::Beliefs) {
             Answer::Beliefs(rows) => rows,
             other => panic!("expected beliefs, got {other:?}"),

@@ -13,10 +13,10 @@ use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
 use super::belief::{self, Cell};
+use super::grid_keys::moved;
 use super::moment;
-use super::moves::moved;
-use crate::asker::{use_answer, use_asker};
 use crate::lab::{Answer, Ask, Shown};
+use crate::lab_client::{use_answer, use_asker};
 
 /// Above this many nodes, cells are small and column headers are vertical.
 const ROOMY_MAX: usize = 7;

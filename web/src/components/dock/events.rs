@@ -9,9 +9,9 @@ use web_sys::{Element, HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPos
 use yew::prelude::*;
 
 use super::moment;
-use crate::asker::{Asker, use_answer, use_asker};
 use crate::components::{chosen, spoken};
 use crate::lab::{Answer, Ask, Shown};
+use crate::lab_client::{Asker, use_answer, use_asker};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

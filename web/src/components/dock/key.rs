@@ -3,8 +3,8 @@
 
 use std::rc::Rc;
 
+use hashslot_core::base::{SLOT_COUNT, Slot, split_args};
 use hashslot_core::view::{Arc, Hashing, POLYNOMIAL, hashing, owner_in, shifts};
-use hashslot_core::words::{SLOT_COUNT, Slot, split_args};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

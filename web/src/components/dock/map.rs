@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
+use hashslot_core::base::{Slot, SlotRange};
 use hashslot_core::view::Arc;
-use hashslot_core::words::{Slot, SlotRange};
 use yew::prelude::*;
 
 use super::hue;

@@ -7,9 +7,9 @@
 mod belief;
 mod beliefs;
 mod events;
+mod grid_keys;
 mod key;
 mod map;
-mod moves;
 mod slots;
 mod tabs;
 mod why;
@@ -17,13 +17,13 @@ mod writes;
 
 use std::rc::Rc;
 
+use hashslot_core::base::Span;
 use hashslot_core::lesson::Sight;
-use hashslot_core::words::Span;
 use yew::prelude::*;
 
 use crate::lab::{Reason, Shown};
 use crate::model::Tab;
-use crate::watching::present;
+use crate::polling::present;
 use beliefs::BeliefsTab;
 use events::EventsTab;
 use slots::SlotsTab;

@@ -3,18 +3,18 @@
 
 use std::rc::Rc;
 
+use hashslot_core::base::Slot;
 use hashslot_core::node::Open;
 use hashslot_core::view::{Arc, SlotMap, Truth, counted, owner_in};
-use hashslot_core::words::Slot;
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
+use super::grid_keys::moved;
 use super::key::KeyField;
 use super::map::{Picture, SIDE, slot_at};
-use super::moves::moved;
 use super::{hue, moment};
-use crate::asker::use_answer;
 use crate::lab::{Answer, Ask, Shown};
+use crate::lab_client::use_answer;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

@@ -6,7 +6,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, KeyboardEvent, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
-use crate::asker::use_asker;
+use crate::lab_client::use_asker;
 use crate::model::{Action, Tab};
 
 /// The tabs in order. `None` is the lesson, which is a tab only on narrow screens.

@@ -4,13 +4,13 @@
 use std::rc::Rc;
 
 use hashslot_core::lesson::Sight;
+use hashslot_core::sim::step::Port;
 use hashslot_core::view::Told;
-use hashslot_core::world::step::Port;
 use yew::prelude::*;
 
-use crate::asker::{Asker, use_asker};
 use crate::components::spoken;
 use crate::lab::{Ask, Reason, Shown};
+use crate::lab_client::{Asker, use_asker};
 use crate::model::Action;
 
 #[derive(Properties, PartialEq)]
@@ -195,7 +195,7 @@ mod tests {
         for line in lines {
             ask(Ask::Do { line: (*line).to_owned() });
         }
-        ask(Ask::Seek { elapsed: hashslot_core::words::Span::MAX });
+        ask(Ask::Seek { elapsed: hashslot_core::base::Span::MAX });
         match ask(Ask::WhyNode { node }) {
             Answer::Why(reasons) => reasons,
             other => panic!("expected reasons, got {other:?}"),

@@ -8,9 +8,9 @@ use hashslot_core::view::{
 use yew::prelude::*;
 
 use super::moment;
-use crate::asker::{Asker, use_answer, use_asker};
 use crate::components::spoken;
 use crate::lab::{Answer, Ask, Shown};
+use crate::lab_client::{Asker, use_answer, use_asker};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

@@ -1,15 +1,15 @@
 //! The bar of 16,384 slots, the funnels that join it to the masters, and the pins of keys.
 
+use hashslot_core::base::{Layer, Slot};
 use hashslot_core::view::scene::{KeyFocus, MessageKind};
 use hashslot_core::view::{Arc, Truth};
-use hashslot_core::words::{Layer, Slot};
 use yew::prelude::*;
 
 use super::columns::hue_class;
+use super::geometry::{Area, Place, px};
 use super::labels::{Labels, rect, text};
 use super::layers::Sources;
 use super::layout::Layout;
-use super::plane::{Area, Place, px};
 use super::text::Font;
 
 /// The minimum width of a slot range, in pixels, so that a single slot is visible.

@@ -13,8 +13,8 @@ use wasm_bindgen::prelude::Closure;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 use yew::prelude::*;
 
-use super::flights::{SPRITES_MAX, Sprite};
-use super::plane::Size;
+use super::geometry::Size;
+use super::sprites::{SPRITES_MAX, Sprite};
 
 /// The animation state, shared by clones. The stage adds sprites and the canvas paints them.
 #[derive(Clone, Default)]

@@ -7,10 +7,10 @@ use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
 use super::columns::hue_class;
+use super::geometry::{Area, Place, px};
 use super::labels::{rect, text};
 use super::layers::Sources;
 use super::layout::{LABELLED_MIN, Metrics, Spot};
-use super::plane::{Area, Place, px};
 use super::rows::{self, Row};
 use super::text::Font;
 

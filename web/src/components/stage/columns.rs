@@ -105,8 +105,8 @@ pub fn hue_class(hue: Option<u16>) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use super::super::tests::shown;
     use super::*;
+    use crate::components::stage::tests::shown;
 
     fn seats(lines: &[&str]) -> Vec<Vec<(u16, Option<u16>)>> {
         let (shown, founding) = shown(3, 1, lines);

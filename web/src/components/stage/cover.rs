@@ -1,10 +1,10 @@
 //! Hides the parts of the stage that would give away the answer to an open prediction.
 
+use hashslot_core::base::{quote_arg, slot_of_key};
 use hashslot_core::lesson::Predict;
 use hashslot_core::node::spec_of;
+use hashslot_core::sim::step::{ClientName, Step};
 use hashslot_core::view::{RoleOnStage, owner_in};
-use hashslot_core::words::{quote_arg, slot_of_key};
-use hashslot_core::world::step::{ClientName, Step};
 
 use crate::lab::Shown;
 
@@ -56,8 +56,8 @@ fn read(step: &Step, shown: &Shown) -> Option<(Vec<u16>, Vec<String>)> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::tests::shown;
     use super::*;
+    use crate::components::stage::tests::shown;
 
     #[test]
     fn only_a_read_in_the_shard_of_its_key_is_covered() {

@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use super::plane::{Area, Place, Route, px};
+use super::geometry::{Area, Place, Route, px};
 use super::text::Font;
 
 /// A label placer, which tracks the occupied areas.

@@ -6,11 +6,11 @@
 
 use std::collections::BTreeMap;
 
+use hashslot_core::base::SLOT_COUNT;
 use hashslot_core::view::scene::DETAILED_NODES_MAX;
-use hashslot_core::words::SLOT_COUNT;
 
 use super::columns::{Columns, Seat};
-use super::plane::{Area, Place, Size};
+use super::geometry::{Area, Place, Size};
 
 /// The elements besides the nodes that need space.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

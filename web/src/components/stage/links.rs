@@ -7,10 +7,10 @@ use hashslot_core::view::{Fault, NodeOnStage, RoleOnStage, Stage};
 use yew::prelude::*;
 
 use super::columns::hue_class;
+use super::geometry::{Area, Place, Route};
 use super::labels::{Labels, rect, text};
 use super::layers::{Sources, link_state};
 use super::layout::{Density, Layout};
-use super::plane::{Area, Place, Route};
 use super::routes;
 use super::rows::Tone;
 use super::text::Font;
@@ -150,8 +150,8 @@ fn partition(stage: &Stage) -> Vec<Vec<u16>> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::tests::shown;
     use super::*;
+    use crate::components::stage::tests::shown;
 
     #[test]
     fn only_cuts_that_isolate_a_group_are_a_partition() {

@@ -5,7 +5,7 @@ use wasm_bindgen::prelude::Closure;
 use web_sys::{Element, FocusOptions, HtmlElement, ResizeObserver};
 use yew::prelude::*;
 
-use super::plane::Size;
+use super::geometry::Size;
 
 /// Hook: the size of an element, updated on resize; `None` until it has been measured.
 #[hook]

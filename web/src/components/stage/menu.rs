@@ -9,9 +9,9 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
-use super::deeds::{Deed, Item};
+use super::geometry::Area;
 use super::measure::focus;
-use super::plane::Area;
+use super::menu_items::{Deed, Item};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

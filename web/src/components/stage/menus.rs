@@ -8,13 +8,13 @@ use gloo::timers::callback::Timeout;
 use gloo::utils::document;
 use yew::prelude::*;
 
-use super::deeds::{self, Deed, Open};
 use super::layout::Layout;
 use super::measure::focus;
 use super::menu::Menu;
+use super::menu_items::{self, Deed, Open};
 use super::tools::refusal;
-use crate::asker::{Asker, use_asker};
 use crate::lab::{Ask, Shown};
+use crate::lab_client::{Asker, use_asker};
 use crate::model::Action;
 
 #[derive(Properties, PartialEq)]
@@ -34,14 +34,14 @@ pub fn OpenMenu(props: &Props) -> Html {
     let node = |port: u16| stage.nodes.iter().find(|node| node.port == port);
     let (title, facts, items, back) = match *which {
         Open::Node(port) => {
-            let facts = node(port).map_or_else(Vec::new, |node| deeds::facts(stage, node));
-            (port.to_string(), facts, deeds::of_node(stage, ports, port), port)
+            let facts = node(port).map_or_else(Vec::new, |node| menu_items::facts(stage, node));
+            (port.to_string(), facts, menu_items::of_node(stage, ports, port), port)
         }
         Open::Peers(port) => {
-            (format!("Links of {port}"), Vec::new(), deeds::of_peers(ports, port), port)
+            (format!("Links of {port}"), Vec::new(), menu_items::of_peers(ports, port), port)
         }
         Open::Link(one, other) => {
-            let items = deeds::of_link(stage, one, other);
+            let items = menu_items::of_link(stage, one, other);
             (format!("{one} and {other}"), Vec::new(), items, one)
         }
     };

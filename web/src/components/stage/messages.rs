@@ -1,16 +1,16 @@
 //! Draws messages as labelled arrows.
 
+use hashslot_core::base::{Layer, Layers};
 use hashslot_core::view::scene::{Message, MessageKind, Party};
-use hashslot_core::words::{Layer, Layers};
 use yew::prelude::*;
 
+use super::geometry::{Area, Route};
 use super::labels::{Labels, Pill};
 use super::layers::clients::Client;
 use super::layout::Layout;
-use super::plane::{Area, Route};
 use super::routes;
 use crate::lab::{Redirected, Shown};
-use crate::watching::present;
+use crate::polling::present;
 
 /// For how long a redirect of a real client is shown, in microseconds of real time.
 const REDIRECT_SHOWN: u64 = 1_500_000;

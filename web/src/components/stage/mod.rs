@@ -8,21 +8,21 @@ mod canvas;
 mod card;
 mod columns;
 mod cover;
-mod deeds;
-mod flights;
+mod geometry;
 mod labels;
 mod layers;
 mod layout;
 mod links;
 mod measure;
 mod menu;
+mod menu_items;
 mod menus;
 mod messages;
 mod picture;
-mod plane;
 mod repairs;
 mod routes;
 mod rows;
+mod sprites;
 #[cfg(test)]
 mod tests;
 mod text;
@@ -33,29 +33,29 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use gloo::utils::window;
+use hashslot_core::base::{Layer, Layers};
 use hashslot_core::lesson::{Block, Predict, Sight};
+use hashslot_core::sim::step::{Line, Step};
 use hashslot_core::view::scene::{ClientRole, Message};
-use hashslot_core::words::{Layer, Layers};
-use hashslot_core::world::step::{Line, Step};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
-use crate::asker::use_asker;
 use crate::components::prediction::option_naming;
 use crate::lab::{Lesson, Redirected, Shown};
+use crate::lab_client::use_asker;
 use crate::model::{Action, Motion, Pace};
-use crate::watching::present;
+use crate::polling::present;
 use canvas::{Canvas, Sky};
 pub use columns::{Columns, hue_class};
 use cover::Cover;
-use deeds::Open;
+use geometry::Size;
 use layers::Sources;
 pub use layers::duration;
 use layout::{Density, Layout, Needs};
 pub use measure::use_size;
+use menu_items::Open;
 use menus::{OpenMenu, focus_node};
 use picture::Picture;
-use plane::Size;
 pub use text::Font;
 use toolbar::Toolbar;
 use tools::Tools;
@@ -203,7 +203,7 @@ fn launch(sky: &Sky, shown: &Shown, picture: &Picture, motion: Motion, pace: Pac
         return sky.clear();
     }
     let length_ms = if is_live || matches!(pace, Pace::Steady(_)) { 100.0 } else { 300.0 };
-    sky.add(flights::sprites(shown, picture, Sky::now_ms(), length_ms));
+    sky.add(sprites::sprites(shown, picture, Sky::now_ms(), length_ms));
 }
 
 fn prefers_reduced_motion() -> bool {

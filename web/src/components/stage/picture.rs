@@ -1,15 +1,15 @@
 //! Draws one state of the stage as SVG: the bar, links, messages and cards, in paint order.
 
+use hashslot_core::base::Layer;
 use hashslot_core::view::scene::Message;
-use hashslot_core::words::Layer;
 use yew::prelude::*;
 
 use super::card::{Card, Node};
+use super::geometry::Area;
 use super::labels::Labels;
 use super::layers::Sources;
 use super::layers::clients::{self, Client};
 use super::layout::{Density, Layout, Spot, side_by_side};
-use super::plane::Area;
 use super::{bar, links, messages};
 
 /// The cards of one state, and a layout in which each has its actual height.

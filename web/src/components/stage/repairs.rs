@@ -3,9 +3,9 @@
 use hashslot_core::view::Stage;
 use yew::prelude::*;
 
-use crate::asker::Asker;
 use crate::components::header::close_menu;
 use crate::lab::Ask;
+use crate::lab_client::Asker;
 
 /// Renders one button for each kind of fault that is in effect.
 pub fn buttons(stage: &Stage, asker: &Asker) -> Html {

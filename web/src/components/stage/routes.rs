@@ -1,7 +1,7 @@
 //! The paths of messages and links between cards. They keep to the lanes and gutters.
 
+use super::geometry::{Area, Place, Route};
 use super::layout::{Layout, Spot};
-use super::plane::{Area, Place, Route};
 
 /// The distance between an arrowhead and the card that it points at.
 const CLEARANCE: f64 = 2.0;

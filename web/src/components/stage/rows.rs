@@ -3,9 +3,9 @@
 use yew::prelude::*;
 
 use super::columns::hue_class;
+use super::geometry::{Area, Place};
 use super::labels::{rect, text};
 use super::layout::Metrics;
-use super::plane::{Area, Place};
 use super::text::Font;
 
 #[derive(Clone, Debug, PartialEq)]

@@ -1,7 +1,7 @@
 //! Test fixtures for the stage: the shown state of small clusters.
 
+use hashslot_core::base::Span;
 use hashslot_core::lesson::Stage as Founding;
-use hashslot_core::words::Span;
 
 use crate::lab::{Answer, Ask, Lab, Request, Shown};
 

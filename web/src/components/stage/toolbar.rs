@@ -3,14 +3,14 @@
 
 use std::rc::Rc;
 
+use hashslot_core::base::{Layer, Layers};
 use hashslot_core::view::Traffic;
-use hashslot_core::words::{Layer, Layers};
 use yew::prelude::*;
 
-use crate::asker::use_asker;
 use crate::components::chosen;
 use crate::components::header::close_menu;
 use crate::lab::Ask;
+use crate::lab_client::use_asker;
 use crate::model::Action;
 
 /// The number of layer buttons in the toolbar; the rest are only in the panel.

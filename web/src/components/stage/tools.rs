@@ -12,12 +12,12 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlInputElement, KeyboardEvent, PointerEvent};
 use yew::prelude::*;
 
-use super::deeds::partition;
+use super::geometry::{Place, px};
 use super::layout::Layout;
 use super::measure::focus;
-use super::plane::{Place, px};
-use crate::asker::use_asker;
+use super::menu_items::partition;
 use crate::lab::{Answer, Ask};
+use crate::lab_client::use_asker;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -281,11 +281,11 @@ fn parted(from: Place, to: Place, layout: &Layout, ports: &[u16]) -> Option<Stri
 
 #[cfg(test)]
 mod tests {
-    use super::super::columns::Columns;
-    use super::super::layout::Needs;
-    use super::super::plane::Size;
-    use super::super::tests::shown;
     use super::*;
+    use crate::components::stage::columns::Columns;
+    use crate::components::stage::geometry::Size;
+    use crate::components::stage::layout::Needs;
+    use crate::components::stage::tests::shown;
 
     #[test]
     fn a_line_across_the_stage_parts_who_is_on_either_side() {

@@ -5,23 +5,23 @@
 
 mod history;
 mod screen;
-mod speaker;
+mod sender;
 
 use std::rc::Rc;
 
 use gloo::utils::document;
-use hashslot_core::world::step::Party;
+use hashslot_core::sim::step::Party;
 use wasm_bindgen::JsCast;
 use web_sys::{ClipboardEvent, Element, HtmlElement, HtmlInputElement, KeyboardEvent};
 use yew::prelude::*;
 
 use super::{chosen, spoken};
-use crate::asker::{Asker, use_asker};
 use crate::lab::{Ask, Pause, RunnerAsk, Shown};
+use crate::lab_client::{Asker, use_asker};
 use crate::model::{Action, Motion};
-use crate::watching::present;
+use crate::polling::present;
 use screen::{Deed, Mistake, Row, Screen, mistake_in};
-use speaker::Speaker;
+use sender::Speaker;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

@@ -4,11 +4,11 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use hashslot_core::node::Config;
-use hashslot_core::world::step::Line;
+use hashslot_core::sim::step::Line;
 use yew::prelude::*;
 
 use super::history::History;
-use super::speaker::{Completion, Speaker, help};
+use super::sender::{Completion, Speaker, help};
 use crate::lab::Answer;
 
 /// The maximum number of scrollback lines.

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use hashslot_core::study::diagram::{Diagram, Order, Row, Sieve, Topic};
-use hashslot_core::words::Span;
+use hashslot_core::analysis::diagram::{Diagram, Order, Row, Sieve, Topic};
+use hashslot_core::base::Span;
 use yew::prelude::*;
 
 /// The heights of the lane header and of a line, in pixels.

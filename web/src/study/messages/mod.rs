@@ -8,9 +8,9 @@ mod scroll;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use hashslot_core::study::diagram::{Diagram, Sieve, Topic};
-use hashslot_core::study::{Job, Once, Outcome};
-use hashslot_core::words::Span;
+use hashslot_core::analysis::diagram::{Diagram, Sieve, Topic};
+use hashslot_core::analysis::{Job, Once, Outcome};
+use hashslot_core::base::Span;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

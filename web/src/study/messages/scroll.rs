@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use hashslot_core::words::Span;
+use hashslot_core::base::Span;
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -3,8 +3,8 @@
 use hashslot_core::view::scene::NodeScene;
 use hashslot_core::view::{NodeOnStage, Truth};
 
-use super::super::rows::{Row, Tone};
 use super::counted;
+use crate::components::stage::rows::{Row, Tone};
 
 pub fn rows(node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let mut rows = Vec::new();

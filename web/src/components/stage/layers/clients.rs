@@ -1,16 +1,16 @@
 //! The clients layer: a card for each client, and the access rules of each node.
 
+use hashslot_core::base::SLOT_COUNT;
 use hashslot_core::view::Truth;
 use hashslot_core::view::scene::{ClientCard, ClientRole, NodeScene};
-use hashslot_core::words::SLOT_COUNT;
 use yew::prelude::*;
 
-use super::super::labels::{rect, text};
-use super::super::layout::{Layout, Metrics, side_by_side};
-use super::super::plane::{Area, Place, px};
-use super::super::rows::{self, Kind, Row, Tone};
-use super::super::text::Font;
 use super::{Sources, counted, duration};
+use crate::components::stage::geometry::{Area, Place, px};
+use crate::components::stage::labels::{rect, text};
+use crate::components::stage::layout::{Layout, Metrics, side_by_side};
+use crate::components::stage::rows::{self, Kind, Row, Tone};
+use crate::components::stage::text::Font;
 
 /// The minimum width of a client card on a narrow and on a wide stage. The least recently used
 /// clients are left out to keep it.

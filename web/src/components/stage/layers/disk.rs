@@ -3,8 +3,8 @@
 use hashslot_core::view::scene::{File, NodeScene};
 use hashslot_core::view::{NodeOnStage, RoleOnStage, Truth};
 
-use super::super::rows::{Row, Tone};
 use super::{Sources, counted};
+use crate::components::stage::rows::{Row, Tone};
 
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let disk = &scene.disk;

@@ -1,12 +1,11 @@
 //! The keys layer: chips with a value and a time to live, and open slots.
 
+use hashslot_core::base::Layer;
 use hashslot_core::view::scene::{KeyChip, KeyState, Link, NodeScene};
 use hashslot_core::view::{NodeOnStage, Truth};
 
-use hashslot_core::words::Layer;
-
-use super::super::rows::{Kind, Row, Tone};
 use super::{Sources, counted, duration};
+use crate::components::stage::rows::{Kind, Row, Tone};
 
 /// A value longer than this is left out to make room for the time to live.
 const VALUE_WITH_TTL_MAX: usize = 9;

@@ -3,8 +3,8 @@
 use hashslot_core::view::scene::NodeScene;
 use hashslot_core::view::{NodeOnStage, RoleOnStage, Truth};
 
-use super::super::rows::{Row, Tone};
 use super::{Sources, bytes};
+use crate::components::stage::rows::{Row, Tone};
 
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let memory = &scene.memory;

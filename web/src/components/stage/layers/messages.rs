@@ -1,12 +1,11 @@
 //! The rows of the messages layer: each node's known peers, while not all nodes know each other.
 
+use hashslot_core::base::Layer;
 use hashslot_core::view::scene::NodeScene;
 use hashslot_core::view::{NodeOnStage, Truth};
 
-use hashslot_core::words::Layer;
-
-use super::super::rows::{Row, Tone};
 use super::{Sources, counted, duration};
+use crate::components::stage::rows::{Row, Tone};
 
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let all = &sources.stage.nodes;

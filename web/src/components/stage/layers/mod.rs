@@ -12,10 +12,10 @@ mod messages;
 mod opinions;
 mod replication;
 
+use hashslot_core::base::{Layer, Layers, Span};
 use hashslot_core::lesson::{Sight, Staging};
 use hashslot_core::view::scene::Scene;
 use hashslot_core::view::{NodeOnStage, Stage, Truth};
-use hashslot_core::words::{Layer, Layers, Span};
 
 use super::cover::Cover;
 use super::rows::Row;

@@ -6,8 +6,8 @@ use hashslot_core::node::{Health, Opinion};
 use hashslot_core::view::scene::{Candidacy, DETAILED_NODES_MAX, NodeScene, Vote};
 use hashslot_core::view::{NodeOnStage, RoleOnStage, Truth, owner_in};
 
-use super::super::rows::{Row, Tone};
 use super::{Sources, counted, duration};
+use crate::components::stage::rows::{Row, Tone};
 
 pub fn flag_name(opinion: Opinion) -> &'static str {
     match opinion {
@@ -123,7 +123,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     if let Some((port, waited)) =
         opinions.awaits.filter(|it| matters(it.0) && !sources.stage.ring.is_empty())
     {
-        let timeout = hashslot_core::words::Span::from_millis(opinions.timeout_ms);
+        let timeout = hashslot_core::base::Span::from_millis(opinions.timeout_ms);
         let times = match sources.is_narrow {
             true => duration(waited),
             false => format!("{} of {}", duration(waited), duration(timeout)),

@@ -1,11 +1,11 @@
 //! The replication layer: the state of each link, offsets, and the backlog.
 
+use hashslot_core::base::Layer;
 use hashslot_core::view::scene::{Link, NodeScene, Resync};
 use hashslot_core::view::{NodeOnStage, RoleOnStage, Truth};
-use hashslot_core::words::Layer;
 
-use super::super::rows::{Row, Tone};
 use super::{Sources, bytes, counted};
+use crate::components::stage::rows::{Row, Tone};
 
 /// The label of a replica's link; `None` if it is no replica, or its link is not known.
 pub fn link_state(sources: &Sources, node: &NodeOnStage) -> Option<(String, Tone)> {

@@ -1,0 +1,80 @@
+//! `hashslot capture HOST:PORT`: generates a lesson that starts from the state of a real cluster.
+//!
+//! Only one node is queried, for its own view, so the others need not be reachable. The view is
+//! mapped to lesson ports, its faults are recreated by steps, and the result is compared with the
+//! original to list every remaining difference.
+
+mod compare;
+mod layout;
+mod lesson;
+mod snapshot;
+mod steps;
+#[cfg(test)]
+mod tests;
+
+use std::io::Write;
+use std::path::PathBuf;
+
+use clap::{Parser, ValueHint};
+use hashslot::failure::Failure;
+use hashslot::file::{self, Mode};
+use hashslot::terminal::harmless;
+use hashslot::{output, progress};
+
+use crate::errln;
+use crate::remote::RemoteArgs;
+use snapshot::Snapshot;
+
+const EXAMPLES: &str = "\
+Examples:
+  hashslot capture redis.example:7000 --out my-cluster.md    write the lesson
+  hashslot serve my-cluster.md                               open it in the browser
+  hashslot capture redis.example:7000 --tls --cacert ca.crt --password-file secret
+
+Your cluster is not changed. The lesson has its nodes and slots, but none of its keys.
+If your cluster is broken, the lesson has the same faults. hashslot names each fault that it could
+not reproduce, and everything that it could not check.
+
+Environment:
+  HASHSLOT_USER      the user to log in as
+  HASHSLOT_PASSWORD  the password; else REDISCLI_AUTH
+
+Exit codes:
+  0  the lesson is written
+  1  the file could not be written
+  2  the node could not be asked, the file exists already, or the command line could not be
+     understood";
+
+#[derive(Debug, Parser)]
+#[command(after_help = EXAMPLES)]
+pub struct CaptureArgs {
+    #[command(flatten)]
+    remote: RemoteArgs,
+    /// The file to write; it must not exist yet [default: the terminal]
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    out: Option<PathBuf>,
+}
+
+pub fn run(args: &CaptureArgs) -> Result<(), Failure> {
+    let unable = |trouble: hashslot::real::Trouble| Failure::usage(trouble.to_string());
+    let mut line = args.remote.resolve().and_then(|remote| remote.open()).map_err(unable)?;
+    let snapshot = Snapshot::read(&mut line).map_err(Failure::usage)?;
+    progress::set("playing the lesson");
+    let (text, report) = lesson::write(&snapshot)?;
+    for line in report.lines() {
+        errln!("{line}");
+    }
+    let Some(path) = &args.out else {
+        output::stdout().write_all(text.as_bytes())?;
+        return Ok(());
+    };
+    let shown = harmless(&path.display().to_string());
+    file::write(path, text.as_bytes(), Mode::New)?;
+    errln!("wrote  {shown}\n\nOpen it in the browser:  hashslot serve {shown}");
+    Ok(())
+}
+
+/// Formats server-supplied text as a Markdown code span that is safe in a table and in a terminal.
+fn quoted(text: &str) -> String {
+    format!("`{}`", harmless(text).replace(['`', '|'], "?"))
+}

@@ -1,0 +1,199 @@
+//! `hashslot check HOST:PORT`: audits a cluster against the security checklist.
+//!
+//! Queries every node, and only reads settings. Firewall rules are not visible this way.
+//!
+//! | file | concern |
+//! |---|---|
+//! | `items` | the checklist, as lesson 22 has it, and when an item is open |
+//! | `node` | what a node says of its settings and users |
+
+mod items;
+mod node;
+
+use std::io::Write;
+
+use clap::Parser;
+use hashslot::failure::Failure;
+use hashslot::output;
+use hashslot::real::{Endpoint, Row, Topology, Trouble};
+use hashslot::terminal::{Ink, Terminal, harmless};
+use hashslot_core::store::Reply;
+use hashslot_core::view::counted;
+use serde::Serialize;
+
+use crate::remote::{Remote, RemoteArgs};
+use items::ITEMS;
+use node::Node;
+
+const EXAMPLES: &str = "\
+Examples:
+  hashslot check redis.example:7000
+  HASHSLOT_USER=admin HASHSLOT_PASSWORD=... hashslot check redis.example:7000
+  hashslot check redis.example:7000 --tls --cacert ca.crt --password-file secret
+  hashslot check rediss://admin@redis.example:7000
+  hashslot check 127.0.0.1:7000 --json       for programs
+
+Lesson 22 explains the items: `hashslot run 22`
+
+Environment:
+  HASHSLOT_USER      the user to log in as; it must be allowed to read settings and users
+  HASHSLOT_PASSWORD  the password; else REDISCLI_AUTH
+
+Exit codes:
+  0  everything was checked, and nothing is open
+  1  something is open
+  2  a node could not be asked; nothing is open, but an item could not be checked; or the command
+     line could not be understood";
+
+#[derive(Debug, Parser)]
+#[command(after_help = EXAMPLES)]
+pub struct CheckArgs {
+    #[command(flatten)]
+    remote: RemoteArgs,
+    /// Print one JSON object
+    #[arg(long)]
+    json: bool,
+}
+
+/// The result of one checklist item, with the nodes that fail it.
+#[derive(Debug, Serialize)]
+struct Found {
+    item: usize,
+    title: &'static str,
+    open: Vec<Open>,
+    /// The nodes on which the item could not be checked.
+    unchecked: Vec<Open>,
+    remedy: &'static str,
+}
+
+#[derive(Debug, Serialize)]
+struct Open {
+    node: String,
+    why: String,
+}
+
+#[derive(Debug, Serialize)]
+struct Report {
+    nodes: Vec<String>,
+    items: Vec<Found>,
+}
+
+pub fn run(args: &CheckArgs) -> Result<(), Failure> {
+    let nodes = args.remote.resolve().and_then(|remote| ask_all(&remote));
+    let nodes = nodes.map_err(|trouble| Failure::usage(harmless(&trouble.to_string())))?;
+    let report = Report::of(&nodes);
+    match args.json {
+        true => writeln!(output::stdout(), "{}", serde_json::to_string(&report)?)?,
+        false => report.show(&Terminal::stdout())?,
+    }
+    match report.counts() {
+        _ if nodes.iter().any(|node| !node.is_reached) => Err(Failure::Unable),
+        (1.., _) => Err(Failure::Shown),
+        (0, 1..) => Err(Failure::Unable),
+        (0, 0) => Ok(()),
+    }
+}
+
+/// Queries every node of the cluster, or only the given server if cluster mode is disabled.
+fn ask_all(remote: &Remote) -> Result<Vec<Node>, Trouble> {
+    let mut line = remote.open()?;
+    let mut nodes = vec![Node::ask(&mut line)?];
+    let view = match line.say(&["CLUSTER", "NODES"])? {
+        Reply::Error(error) if error.contains("cluster support disabled") => return Ok(nodes),
+        Reply::Bulk(table) => Topology::parse(&String::from_utf8_lossy(&table)),
+        _ => None,
+    };
+    let Some(view) = view else {
+        let why = "CLUSTER NODES cannot be read".to_owned();
+        nodes.push(Node::unreached("the other nodes".to_owned(), why));
+        return Ok(nodes);
+    };
+    let peers = view.rows.iter().filter(|row| !row.has("myself") && !row.has("handshake"));
+    nodes.extend(peers.map(|row| ask_peer(remote, row)));
+    nodes.sort_by(|one, other| one.address.cmp(&other.address));
+    Ok(nodes)
+}
+
+fn ask_peer(remote: &Remote, row: &Row) -> Node {
+    let Some(endpoint) = Endpoint::parse(&row.address).filter(|it| it.port != 0) else {
+        return Node::unreached(row.id.to_string(), "its address is not known".to_owned());
+    };
+    let address = format!("{}:{}", endpoint.host, endpoint.port);
+    hashslot::progress::set(&*address);
+    let asked = remote.open_peer(&endpoint).and_then(|mut line| Node::ask(&mut line));
+    asked.unwrap_or_else(|trouble| Node::unreached(address, trouble.to_string()))
+}
+
+impl Report {
+    fn of(nodes: &[Node]) -> Report {
+        let found = ITEMS.iter().zip(1..).map(|(item, number)| {
+            let (mut open, mut unchecked) = (Vec::new(), Vec::new());
+            for node in nodes {
+                let at = |why| Open { node: node.address.clone(), why };
+                match (item.open)(node) {
+                    Ok(why) => open.extend(why.map(at)),
+                    Err(why) => unchecked.push(at(why)),
+                }
+            }
+            Found { item: number, title: item.title, open, unchecked, remedy: item.remedy }
+        });
+        Report {
+            nodes: nodes.iter().map(|it| it.address.clone()).collect(),
+            items: found.collect(),
+        }
+    }
+
+    /// Returns the number of failed items, and of other items that could not be checked on every
+    /// node.
+    fn counts(&self) -> (usize, usize) {
+        let open = self.items.iter().filter(|it| !it.open.is_empty()).count();
+        (open, self.items.iter().filter(|it| it.is_notable()).count() - open)
+    }
+
+    fn show(&self, terminal: &Terminal) -> std::io::Result<()> {
+        let (all, (open, unchecked), mut out) = (self.items.len(), self.counts(), output::stdout());
+        let ink = if open + unchecked == 0 { Ink::Good } else { Ink::Bad };
+        let verdict = terminal.paint(ink, &format!("{open} of {all} items are open"));
+        write!(out, "{verdict} on {}.", counted(self.nodes.len() as u64, "node"))?;
+        match unchecked {
+            0 => writeln!(out)?,
+            _ => writeln!(out, " {} could not be checked.", counted(unchecked as u64, "item"))?,
+        }
+        for found in self.items.iter().filter(|found| found.is_notable()) {
+            writeln!(out, "\n{:2}  {}", found.item, terminal.paint(Ink::Strong, found.title))?;
+            for (state, list) in [("open", &found.open), ("could not be checked", &found.unchecked)]
+            {
+                for (why, nodes) in by_reason(list) {
+                    let is_all = nodes.len() == self.nodes.len();
+                    let place = if is_all { "all nodes".to_owned() } else { nodes.join(", ") };
+                    writeln!(out, "    {state}: {}", harmless(&format!("{why} ({place})")))?;
+                }
+            }
+            if !found.open.is_empty() {
+                writeln!(out, "    remedy: {}", found.remedy)?;
+            }
+        }
+        if open < all {
+            writeln!(out, "\nThe firewall cannot be seen from here. Check it, too.")?;
+        }
+        Ok(())
+    }
+}
+
+impl Found {
+    fn is_notable(&self) -> bool {
+        !self.open.is_empty() || !self.unchecked.is_empty()
+    }
+}
+
+/// Groups node addresses by reason.
+fn by_reason(list: &[Open]) -> Vec<(&str, Vec<&str>)> {
+    let mut reasons: Vec<(&str, Vec<&str>)> = Vec::new();
+    for open in list {
+        match reasons.iter_mut().find(|(why, _)| *why == open.why) {
+            Some((_, nodes)) => nodes.push(&open.node),
+            None => reasons.push((&open.why, vec![&open.node])),
+        }
+    }
+    reasons
+}

@@ -1,0 +1,76 @@
+//! `hashslot events RUN`: exports the events of a run, for other programs and for documents.
+
+use std::ffi::OsString;
+use std::io::Write;
+
+use clap::{Parser, ValueEnum};
+use hashslot::failure::Failure;
+use hashslot::lessons::LessonParser;
+use hashslot::output;
+use hashslot_core::analysis::export::{Detail, Events};
+use hashslot_core::base::Span;
+
+use crate::analysis_runner::played;
+
+const EXAMPLES: &str = "\
+Examples:
+  hashslot events 8                                 what happened in lesson 8
+  hashslot events 8 --from 5s --to 12s --as mermaid > failover.mmd
+  hashslot events 8 --as shiviz > log.txt           for https://bestchai.bitbucket.io/shiviz/
+  hashslot events my-lesson.md --as json --all      every message, one JSON object per line
+
+GitHub, GitLab and many editors show Mermaid diagrams, in a block that begins with ```mermaid.
+
+Exit codes:
+  0  done
+  2  there is no such lesson, it has mistakes, or its first events are not kept";
+
+/// For whom the events are written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum Form {
+    /// A line for each event, for people
+    Text,
+    /// A JSON object for each event
+    Json,
+    /// A sequence diagram, with an arrow for each message
+    Mermaid,
+    /// A log with vector clocks, which shows what can have caused what
+    Shiviz,
+    /// The commands and their answers, as in a terminal
+    RedisCli,
+}
+
+#[derive(Debug, Parser)]
+#[command(after_help = EXAMPLES)]
+pub struct EventsArgs {
+    /// A lesson: its name, its number or its file; or a saved run
+    #[arg(value_name = "LESSON", value_parser = LessonParser, hide_possible_values = true)]
+    lesson: OsString,
+    /// How they are written
+    #[arg(long = "as", value_name = "FORM", value_enum, default_value_t = Form::Text)]
+    form: Form,
+    /// Begin at this time of the run
+    #[arg(long, value_name = "SPAN", default_value = "0s")]
+    from: Span,
+    /// End there
+    #[arg(long, value_name = "SPAN")]
+    to: Option<Span>,
+    /// Pings, pongs and the bytes of clients, too
+    #[arg(long)]
+    all: bool,
+}
+
+pub fn run(args: &EventsArgs) -> Result<(), Failure> {
+    let session = played(&args.lesson)?;
+    let detail = if args.all { Detail::All } else { Detail::News };
+    let events = Events::of(&session, args.from..=args.to.unwrap_or(Span::MAX), detail)
+        .map_err(|error| Failure::usage(format!("{error}: add --from {}", error.kept_from)))?;
+    let text = match args.form {
+        Form::Text => events.text(),
+        Form::Json => events.json(),
+        Form::Mermaid => events.mermaid(),
+        Form::Shiviz => events.shiviz(),
+        Form::RedisCli => events.transcript(),
+    };
+    Ok(output::stdout().write_all(text.as_bytes())?)
+}

@@ -1,0 +1,180 @@
+//! `hashslot explore`: searches for runs that violate a property.
+
+mod report;
+mod shard;
+
+use std::ops::ControlFlow;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use clap::{Parser, ValueHint};
+use hashslot::failure::Failure;
+use hashslot::profile;
+use hashslot_core::analysis::{Quarry, Search, Story, Tactic, Terrain};
+use hashslot_core::base::Span;
+use hashslot_core::node::{BrokenRule, Version};
+use hashslot_core::sim::condition::Condition;
+
+use crate::analysis_runner::{complete, pursue};
+use report::{Report, best_of};
+use shard::Shard;
+
+const EXAMPLES: &str = "\
+Examples:
+  hashslot explore                             look for each kind of trouble, for a minute at most
+  hashslot explore --out found                 write each find as a lesson into the folder `found`
+  hashslot serve found/lost-in-failover.md     open one of them in the browser
+  hashslot explore --find two-masters          look for one kind only
+  hashslot explore --until '7000 cluster fail' the fewest faults that lead to a condition
+  hashslot explore --break forgets-votes       what goes wrong without this rule?
+  hashslot explore --orders 1                  let each message be late, one after the other
+  hashslot explore --masters 5 --replicas 2    in another cluster
+  hashslot explore --profile valkey-9          with the rules of another server
+  hashslot explore --runs 2000 --json          for programs, one JSON object per line
+  hashslot explore --runs 2000 --shard 2/4     every fourth seed, on one of four machines
+  hashslot explore --merge parts/*.jsonl       the best of what they printed with --json
+
+A find is as short as possible: without any of its steps, it would not happen. The same options find
+the same. Ctrl-C ends the search, and keeps what was found.
+
+Exit codes:
+  0  found all that it looked for
+  1  something was not found in this time
+  2  the command line could not be understood, or a lesson could not be written";
+
+#[derive(Debug, Parser)]
+#[command(after_help = EXAMPLES)]
+pub struct ExploreArgs {
+    /// What to look for; without it, every hazard
+    #[arg(long, value_name = "TROUBLE", value_parser = troubles())]
+    find: Vec<Quarry>,
+    /// Look for a run in which a condition holds, as in '7004 is master'
+    #[arg(long, value_name = "CONDITION", value_parser = Condition::parse)]
+    until: Vec<Condition>,
+    /// Break a rule on purpose, and look for a broken invariant
+    #[arg(long = "break", value_name = "RULE", value_parser = rules())]
+    broken_rule: Option<BrokenRule>,
+    /// Instead of random faults, try every order of messages in which at most N are late
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=2))]
+    orders: Option<u8>,
+    /// Do not search: choose the best finds from files that were written with --json
+    #[arg(long, value_name = "FILE", num_args = 1.., value_hint = ValueHint::FilePath)]
+    #[arg(conflicts_with_all = ["find", "until", "broken_rule", "orders", "runs", "shard"])]
+    merge: Vec<PathBuf>,
+    /// Write each find as a lesson into this folder
+    #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath)]
+    out: Option<PathBuf>,
+    /// Print a link to each find, too, that opens it on your lab, as in https://example.org/lab/
+    #[arg(long, value_name = "ADDRESS", value_hint = ValueHint::Url)]
+    link: Option<String>,
+    /// Give up after this time
+    #[arg(long, value_name = "SPAN", default_value = "60s")]
+    within: Span,
+    /// Give up after so many seeds, whatever time they take
+    #[arg(long, value_name = "N", conflicts_with = "within")]
+    runs: Option<u64>,
+    /// The first seed; the others follow it
+    #[arg(long, value_name = "N", default_value_t = 1)]
+    seed: u64,
+    /// Play only the I-th of each N seeds, so that N machines can share the work
+    #[arg(long, value_name = "I/N", default_value = "1/1")]
+    shard: Shard,
+    /// How many masters share the slots
+    #[arg(long, value_name = "N", default_value_t = 3)]
+    #[arg(value_parser = clap::value_parser!(u16).range(1..=20))]
+    masters: u16,
+    /// How many replicas each master has [default: 1, and 2 with --break]
+    #[arg(long, value_name = "N")]
+    #[arg(value_parser = clap::value_parser!(u16).range(0..=4))]
+    replicas: Option<u16>,
+    /// cluster-node-timeout of every node, as in 5s or 1500ms
+    #[arg(long, value_name = "SPAN", default_value = "2s")]
+    node_timeout: Span,
+    /// Whose rules the nodes follow
+    #[arg(long, value_name = "SERVER", default_value = "redis-7.0")]
+    #[arg(value_parser = profile::parser())]
+    profile: Version,
+    /// Print one JSON object per line: trouble, seed, faults, steps, lesson
+    #[arg(long)]
+    json: bool,
+}
+
+fn troubles() -> impl TypedValueParser<Value = Quarry> {
+    let all = Quarry::HAZARDS.into_iter().chain([Quarry::Invariant]);
+    let all = all.map(|one| PossibleValue::new(one.name()).help(Story::of(one).about));
+    PossibleValuesParser::new(all).try_map(|name| name.parse::<Quarry>())
+}
+
+fn rules() -> impl TypedValueParser<Value = BrokenRule> {
+    PossibleValuesParser::new(BrokenRule::ALL.map(|(name, _)| name))
+        .try_map(|name| BrokenRule::named(&name).ok_or("there is no such rule"))
+}
+
+pub fn run(args: &ExploreArgs) -> Result<(), Failure> {
+    let mut report = Report::new(args)?;
+    if !args.merge.is_empty() {
+        return report.tell(&best_of(&args.merge)?);
+    }
+    let mut search = args.search().map_err(Failure::usage)?;
+    let (begun, is_interrupted) = (Instant::now(), hear_ctrl_c()?);
+    let within = Duration::from_micros(args.within.micros());
+    let mut played = 0;
+    pursue(&mut search, |search| {
+        report.tell(search.settled())?;
+        let is_over = is_interrupted.load(Ordering::Relaxed)
+            || args.runs.is_none() && begun.elapsed() >= within;
+        // A run that is being shrunk is already a result, so stop only between seeds.
+        let was_seed = std::mem::replace(&mut played, search.seeds_played()) < played;
+        Ok(if is_over && was_seed { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+    })?;
+    search.wind_up();
+    complete(&mut search)?;
+    report.tell(search.found())?;
+    let missing: Vec<String> = search.missing().map(String::from).collect();
+    if missing.is_empty() {
+        return Ok(());
+    }
+    let help = match args.runs {
+        Some(_) => "try more of them, with --runs",
+        None => "give it more time, as in --within 10m",
+    };
+    Err(Failure::new(format!("not found in {played} seeds: {}; {help}", missing.join(", "))))
+}
+
+impl ExploreArgs {
+    fn search(&self) -> Result<Search, String> {
+        let ExploreArgs { masters, node_timeout, broken_rule, .. } = *self;
+        // Election rules matter only when replicas compete.
+        let (replicas, usual) = match broken_rule {
+            Some(_) => (2, &[Quarry::Invariant][..]),
+            None => (1, &Quarry::HAZARDS[..]),
+        };
+        let replicas = self.replicas.unwrap_or(replicas);
+        let terrain =
+            Terrain { masters, replicas, node_timeout, version: self.profile, broken_rule };
+        let mut named = self.find.clone();
+        named.extend(self.until.iter().copied().map(Quarry::Condition));
+        let tactic = self.orders.map_or(Tactic::Random, Tactic::Orders);
+        let seeds = self.shard.seeds(self.seed, self.runs.unwrap_or(u64::MAX));
+        Search::new(terrain, tactic, seeds, if named.is_empty() { usual } else { &named })
+    }
+}
+
+/// Installs a Ctrl-C handler and returns the flag it sets. A second Ctrl-C exits the process
+/// immediately.
+fn hear_ctrl_c() -> Result<Arc<AtomicBool>, Failure> {
+    let is_pressed = Arc::new(AtomicBool::new(false));
+    let heard = is_pressed.clone();
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build()?;
+    std::thread::spawn(move || {
+        while runtime.block_on(tokio::signal::ctrl_c()).is_ok() {
+            if heard.swap(true, Ordering::Relaxed) {
+                std::process::exit(hashslot::failure::INTERRUPTED.into());
+            }
+        }
+    });
+    Ok(is_pressed)
+}

@@ -1,0 +1,181 @@
+//! Formats the results of a class as text, CSV or JSON.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, Write};
+
+use hashslot::terminal::harmless;
+use serde_json::json;
+use unicode_width::UnicodeWidthStr;
+
+use super::work::{Task, Work};
+
+/// The result for one submitted file.
+pub struct Row {
+    pub student: String,
+    /// The student's work, or the reason why the file cannot be read.
+    pub work: Result<Work, String>,
+}
+
+/// One student's counts of questions, goals and stars.
+struct Totals {
+    questions: usize,
+    answered: usize,
+    right: usize,
+    goals: usize,
+    reached: usize,
+    stars: usize,
+}
+
+impl Totals {
+    fn of(work: &Work) -> Totals {
+        let count =
+            |is_wanted: fn(&Task) -> bool| work.tasks.iter().filter(|task| is_wanted(task)).count();
+        Totals {
+            questions: count(|task| !task.is_goal),
+            answered: count(|task| !task.is_goal && task.is_right.is_some()),
+            right: count(|task| !task.is_goal && task.is_right == Some(true)),
+            goals: count(|task| task.is_goal),
+            reached: count(|task| task.is_goal && task.is_right == Some(true)),
+            stars: work.tasks.iter().map(|task| task.stars).sum(),
+        }
+    }
+}
+
+const HEAD: [&str; 7] = ["student", "lesson", "answered", "right", "goals", "stars", "finished"];
+
+/// Writes the text table, followed by the questions ranked by difficulty.
+pub fn write_text(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
+    let mut lines: Vec<Vec<String>> = vec![HEAD.map(str::to_owned).to_vec()];
+    for row in rows {
+        let student = row.student.clone();
+        lines.push(match &row.work {
+            Ok(work) => {
+                let totals = Totals::of(work);
+                let finished = if work.is_finished { "yes" } else { "no" };
+                vec![
+                    student,
+                    harmless(&work.lesson),
+                    format!("{} of {}", totals.answered, totals.questions),
+                    totals.right.to_string(),
+                    format!("{} of {}", totals.reached, totals.goals),
+                    totals.stars.to_string(),
+                    finished.to_owned(),
+                ]
+            }
+            Err(why) => vec![student, harmless(why)],
+        });
+    }
+    let width = |column: usize| {
+        let whole = lines.iter().filter(|line| line.len() == HEAD.len());
+        whole.map(|line| line[column].width()).max().unwrap_or(0)
+    };
+    let students = lines.iter().map(|line| line[0].width()).max().unwrap_or(0);
+    let widths: Vec<usize> =
+        (0..HEAD.len()).map(|column| if column == 0 { students } else { width(column) }).collect();
+    for line in &lines {
+        let last = line.len() - 1;
+        for (column, cell) in line.iter().enumerate() {
+            let blanks = if column == last { 0 } else { widths[column] + 2 - cell.width() };
+            write!(out, "{cell}{:blanks$}", "")?;
+        }
+        writeln!(out)?;
+    }
+    for row in rows {
+        if let Ok(Work { remark: Some(remark), .. }) = &row.work {
+            writeln!(out, "\n{}: {}", row.student, harmless(remark))?;
+        }
+    }
+    write_hard(rows, out)
+}
+
+/// The class's results for one question.
+#[derive(Default)]
+struct Tried<'a> {
+    right: usize,
+    count: usize,
+    /// The wordings of the question, which differ if students have variants.
+    texts: BTreeSet<&'a str>,
+}
+
+/// Writes each lesson's questions and goals, the hardest first.
+fn write_hard(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
+    let mut lessons: BTreeMap<&str, BTreeMap<usize, Tried>> = BTreeMap::new();
+    for work in rows.iter().filter_map(|row| row.work.as_ref().ok()) {
+        let tasks = lessons.entry(&work.lesson).or_default();
+        for task in work.tasks.iter().filter(|task| task.is_right.is_some()) {
+            let tried = tasks.entry(task.line).or_default();
+            tried.right += usize::from(task.is_right == Some(true));
+            tried.count += 1;
+            tried.texts.insert(&task.text);
+        }
+    }
+    for (lesson, tasks) in lessons.iter().filter(|(_, tasks)| !tasks.is_empty()) {
+        writeln!(out, "\n{}, the hardest questions first:", harmless(lesson))?;
+        let mut tasks: Vec<_> = tasks.iter().collect();
+        tasks.sort_by_key(|(_, it)| (it.right * 1000 / it.count, std::cmp::Reverse(it.count)));
+        for (line, Tried { right, count, texts }) in tasks {
+            let text = texts.first().map_or_else(String::new, |text| harmless(text));
+            let others = if texts.len() > 1 { " (and variants)" } else { "" };
+            writeln!(out, "  {right} of {count} right  line {line}: {text}{others}")?;
+        }
+    }
+    Ok(())
+}
+
+/// Writes the results as CSV, with a byte order mark, without which some spreadsheets misread
+/// names.
+pub fn write_csv(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
+    write!(out, "\u{feff}student,lesson,questions,answered,right,goals,reached,stars,finished,")?;
+    write!(out, "remark\r\n")?;
+    for row in rows {
+        write!(out, "{},", cell(&row.student))?;
+        match &row.work {
+            Ok(work) => {
+                let Totals { questions, answered, right, goals, reached, stars } = Totals::of(work);
+                let finished = if work.is_finished { "yes" } else { "no" };
+                let remark = work.remark.as_deref().unwrap_or_default();
+                write!(out, "{},{questions},{answered},{right},", cell(&work.lesson))?;
+                write!(out, "{goals},{reached},{stars},{finished},{}\r\n", cell(remark))?;
+            }
+            Err(why) => write!(out, ",,,,,,,,{}\r\n", cell(why))?,
+        }
+    }
+    Ok(())
+}
+
+/// Escapes a CSV cell. Text that starts like a formula is prefixed with an apostrophe.
+pub fn cell(text: &str) -> String {
+    let text = harmless(text);
+    let is_formula = text.trim_start().starts_with(['=', '+', '-', '@', '\t']);
+    let lead = if is_formula { "'" } else { "" };
+    match text.contains([',', '"', ';']) || is_formula {
+        true => format!("\"{lead}{}\"", text.replace('"', "\"\"")),
+        false => text,
+    }
+}
+
+pub fn write_json(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
+    for Row { student, work } in rows {
+        let line = match work {
+            Ok(work) => json!({ "student": student, "work": work }),
+            Err(why) => json!({ "student": student, "error": why }),
+        };
+        writeln!(out, "{line}")?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_stay_text_in_a_spreadsheet() {
+        assert_eq!(cell("Ann Lee"), "Ann Lee");
+        assert_eq!(cell("Lee, \"Ann\""), "\"Lee, \"\"Ann\"\"\"");
+        for formula in ["=1+1", "+1", "-1", "@SUM(A1)", " =1", "\t=1"] {
+            assert!(cell(formula).starts_with("\"'"), "{formula}");
+        }
+        assert_eq!(cell("a\nb"), "a\u{fffd}b");
+    }
+}

@@ -1,0 +1,68 @@
+//! Goals in the terminal: the user types steps until the goal is reached, or gives up.
+//!
+//! In non-interactive mode, the solution is shown.
+
+use hashslot::failure::Failure;
+use hashslot_core::lesson::{Goal, Observation, RunnerAsk};
+
+use super::item::{GoalVerdict, Item, Prose, Task};
+use super::learner::Typed;
+use super::play::Play;
+
+impl Play {
+    /// Shows the task, and runs the steps that the user types.
+    pub(super) fn goal(&mut self, goal: &Goal) -> Result<(), Failure> {
+        self.screen.show(&Item::Goal(Task {
+            line: goal.line,
+            task: Prose(goal.task.clone()),
+            tools: goal.tools.iter().map(ToString::to_string).collect(),
+            budget: goal.budget.most,
+            hints: goal.hints.iter().cloned().map(Prose).collect(),
+        }))?;
+        if !self.learner.is_there() {
+            return self.seen();
+        }
+        self.screen.say(
+            "Type your steps, as in $ run 5s. `hint` helps, `again` begins again, Enter gives up.",
+        )?;
+        let mut hints = goal.hints.iter();
+        while matches!(self.player.next(), RunnerAsk::Goal { .. }) {
+            let (spent, all) = (self.player.state().spent, goal.budget);
+            let prompt = format!("{spent} of {}:", all.unit.counted(all.most));
+            self.screen.prompt(&prompt)?;
+            match self.learner.read()? {
+                Typed::Enter => return self.seen(),
+                Typed::Text(text) if text == "hint" => {
+                    let hint = hints.next().map(|hint| hint.plain_text());
+                    self.screen.say(&hint.unwrap_or("There are no more hints.".to_owned()))?;
+                }
+                Typed::Text(text) if text == "again" => {
+                    self.player.back_to_lesson();
+                    self.screen.say("The goal begins again.")?;
+                }
+                Typed::Text(text) => self.do_line(&text)?,
+                Typed::Numbers(_) => self.screen.say("Type a step, as in $ run 5s")?,
+            }
+        }
+        Ok(())
+    }
+
+    /// Shows the cost of the attempt, and the reference solution unless the attempt earned three
+    /// stars.
+    pub(super) fn goal_verdict(&mut self, goal: &Goal, spent: Option<u32>) -> Result<(), Failure> {
+        let stars = spent.map(|spent| goal.stars(spent));
+        let (mut solution, mut events) = (Vec::new(), Vec::new());
+        if stars != Some(3) {
+            self.tell(Observation::WhatIf(0))?;
+            solution = goal.solution.iter().map(|counter| counter.step.to_string()).collect();
+            events = self.events_of(self.player.session().branch());
+            events.retain(|event| event.is_moment);
+            self.player.back_to_lesson();
+        }
+        self.counters_shown = self.player.session().branches().len();
+        let spent = spent.map(|spent| goal.budget.unit.counted(spent));
+        self.screen.show(&Item::GoalVerdict(GoalVerdict { spent, stars, solution, events }))?;
+        self.wait("Press Enter to continue:")?;
+        self.seen()
+    }
+}

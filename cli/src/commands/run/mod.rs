@@ -1,0 +1,102 @@
+//! `hashslot run LESSON`: plays a lesson in the terminal, or replays a saved or recorded run.
+//!
+//! The core crate's player runs the lesson; this module shows its output and prompts the user for
+//! predictions, quizzes and goals.
+
+mod goals;
+mod item;
+mod learner;
+mod play;
+mod questions;
+mod recorded;
+mod screen;
+
+use std::ffi::OsString;
+use std::io::{self, IsTerminal};
+use std::sync::Arc;
+
+use clap::Parser;
+use hashslot::failure::Failure;
+use hashslot::file::RUN_LEAD;
+use hashslot::lessons::{self, LessonParser, list};
+use hashslot::terminal::Terminal;
+use hashslot::{output, profile};
+use hashslot_core::base::Document;
+use hashslot_core::lab::LINK_LEAD;
+use hashslot_core::lesson::{Diagnostic, Lesson, Version, render_all};
+
+use learner::Learner;
+use play::Play;
+use screen::Screen;
+
+const EXAMPLES: &str = "\
+Examples:
+  hashslot run 8                     by its number in the course
+  hashslot run a-master-dies         by its name
+  hashslot run my-lesson.md          from a file
+  hashslot run 8 --no-input | less   all of it, with the right answers
+  hashslot run 8 --profile valkey-9  with the rules of another server
+  hashslot run 8 --json              for programs, one JSON object per line
+  hashslot run record.session        a run that was saved or recorded, to its end
+
+During the lesson, Enter continues and q quits. When it waits, you can type lines of your own:
+  $ beliefs 7000    or    7000> CLUSTER INFO
+The lesson waits, and your lines run on a branch of your own.
+
+Exit codes:
+  0  the lesson was played, or you quit
+  1  the lesson has mistakes, which are shown with their places; or the run ended differently
+  2  there is no such lesson; or the file is not a run that can be read";
+
+#[derive(Debug, Parser)]
+#[command(after_help = EXAMPLES)]
+pub struct RunArgs {
+    /// Name or number of a lesson, or its file; or the file of a run
+    #[arg(value_name = "LESSON", value_parser = LessonParser, hide_possible_values = true)]
+    lesson: Option<OsString>,
+    /// Play it with the rules of this server instead of its own
+    #[arg(long, value_name = "SERVER", value_parser = profile::parser())]
+    profile: Option<Version>,
+    /// Play to the end without asking, as when standard input is not a terminal
+    #[arg(long)]
+    no_input: bool,
+    /// Print one JSON object per line, without asking
+    #[arg(long)]
+    json: bool,
+}
+
+pub fn run(args: &RunArgs) -> Result<(), Failure> {
+    let Some(lesson) = &args.lesson else {
+        return Err(Failure::usage(format!("name a lesson, as in `hashslot run 0`\n\n{}", list())));
+    };
+    let found = lessons::find(lesson)?;
+    let name = &found.name;
+    let document = Document::read(&found.bytes)
+        .map_err(|unreadable| shown(&[Diagnostic::of_file(name, unreadable)]))?;
+    if document.text.trim_start().starts_with(LINK_LEAD) {
+        return Err(Failure::usage(format!(
+            "{name} is a lab that was saved on the page: drop it there, or save the run there for \
+             the command line"
+        )));
+    }
+    if document.text.starts_with(RUN_LEAD) {
+        let form = if args.json { recorded::Form::Json } else { recorded::Form::Text };
+        return recorded::play(name, &document.text, form);
+    }
+    let mut lesson = Lesson::parse(name, &document.text).map_err(|mistakes| shown(&mistakes))?;
+    lesson.front.version = args.profile.unwrap_or(lesson.front.version);
+    hashslot::lessons::note_config(&lesson);
+    let screen = match args.json {
+        true => Screen::Json,
+        false => Screen::text(Terminal::stdout()),
+    };
+    let is_alone = args.no_input || args.json || !io::stdin().is_terminal();
+    let learner = if is_alone { Learner::Nobody } else { Learner::at_terminal() };
+    Play::new(Arc::new(lesson), learner, screen).play()
+}
+
+/// Prints diagnostics to standard error and returns `Failure::Shown`.
+fn shown(mistakes: &[Diagnostic]) -> Failure {
+    output::to_stderr(&render_all(mistakes, Terminal::stderr().colour));
+    Failure::Shown
+}

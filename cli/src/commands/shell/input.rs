@@ -1,0 +1,137 @@
+//! Shell input: from a terminal with line editing, or from a file or pipe.
+//!
+//! Lines from a pipe are echoed after their prompts, so that the output reads as a transcript.
+
+use std::collections::VecDeque;
+use std::io::{self, BufRead, Read as _, Write};
+
+use hashslot::failure::Failure;
+use hashslot::output;
+use hashslot::terminal::{Terminal, harmless};
+use hashslot_core::base::Document;
+use rustyline::error::ReadlineError;
+use rustyline::history::MemHistory;
+use rustyline::{CompletionType, Config, Editor};
+
+use super::complete::Assistant;
+use super::repl::{Reply, Sitting, Then};
+
+type LineEditor = Editor<Assistant, MemHistory>;
+
+pub enum Input {
+    Terminal(Box<LineEditor>),
+    Pipe(Pipe),
+}
+
+/// Non-interactive standard input.
+#[derive(Default)]
+pub struct Pipe {
+    /// Lines that have been read but not yet returned.
+    ready: VecDeque<String>,
+    /// The number of lines read.
+    read: usize,
+    /// The number of lines that failed.
+    wrong: usize,
+}
+
+pub enum Read {
+    Line(String),
+    /// The user cancelled the line with Ctrl-C.
+    Nothing,
+    End,
+}
+
+impl Input {
+    pub fn terminal() -> Result<Input, Failure> {
+        let config = Config::builder().completion_type(CompletionType::List).build();
+        let mut editor = Editor::with_history(config, MemHistory::new()).map_err(unreadable)?;
+        editor.set_helper(Some(Assistant::new(Terminal::stdout().colour)));
+        Ok(Input::Terminal(Box::new(editor)))
+    }
+
+    pub fn pipe() -> Input {
+        Input::Pipe(Pipe::default())
+    }
+
+    pub fn is_terminal(&self) -> bool {
+        matches!(self, Input::Terminal(_))
+    }
+
+    pub fn read(&mut self, sitting: &Sitting) -> Result<Read, Failure> {
+        match self {
+            Input::Terminal(editor) => read_terminal(editor, sitting),
+            Input::Pipe(pipe) => pipe.read(&sitting.prompt()),
+        }
+    }
+
+    /// Records the result of a line, counting failures of piped input.
+    pub fn note(&mut self, reply: &Reply) {
+        match self {
+            Input::Pipe(pipe) if reply.then == Then::Mend => pipe.wrong += 1,
+            Input::Pipe(_) | Input::Terminal(_) => {}
+        }
+    }
+
+    /// Finishes the input. Fails if any piped line failed.
+    pub fn end(self) -> Result<(), Failure> {
+        match self {
+            Input::Pipe(Pipe { wrong, .. }) if wrong > 0 => {
+                let lines = if wrong == 1 { "line was" } else { "lines were" };
+                Err(Failure::new(format!("{wrong} {lines} wrong; see `error:` in the output")))
+            }
+            Input::Pipe(_) | Input::Terminal(_) => Ok(()),
+        }
+    }
+}
+
+fn read_terminal(editor: &mut LineEditor, sitting: &Sitting) -> Result<Read, Failure> {
+    if let Some(assistant) = editor.helper_mut() {
+        assistant.learn(sitting.ports(), sitting.clients());
+    }
+    match editor.readline(&sitting.prompt()) {
+        Ok(line) => {
+            // A full history or a duplicate line is not an error.
+            let _ = editor.add_history_entry(line.as_str());
+            Ok(Read::Line(line))
+        }
+        Err(ReadlineError::Interrupted) => Ok(Read::Nothing),
+        Err(ReadlineError::Eof) => Ok(Read::End),
+        Err(error) => Err(unreadable(error)),
+    }
+}
+
+fn unreadable(error: ReadlineError) -> Failure {
+    Failure::new(format!("the terminal could not be read: {error}; try a pipe instead"))
+}
+
+impl Pipe {
+    fn read(&mut self, prompt: &str) -> Result<Read, Failure> {
+        if self.ready.is_empty() {
+            self.fill()?;
+        }
+        let Some(line) = self.ready.pop_front() else { return Ok(Read::End) };
+        let line = line.trim();
+        writeln!(output::stdout(), "{}", format!("{prompt}{}", harmless(line)).trim_end())?;
+        Ok(Read::Line(line.to_owned()))
+    }
+
+    /// Reads up to the next `\n`, so that a driving program can wait for each reply. That may hold
+    /// several lines with other line endings. UTF-16 input is read whole, since its lines cannot be
+    /// split before decoding.
+    fn fill(&mut self) -> Result<(), Failure> {
+        let unreadable = |why: String| Failure::new(format!("the input cannot be read: {why}"));
+        let mut bytes = Vec::new();
+        let mut input = io::stdin().lock();
+        input.read_until(b'\n', &mut bytes).map_err(|error| unreadable(error.to_string()))?;
+        if let [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [0, _, ..] | [_, 0, ..] = *bytes {
+            input.read_to_end(&mut bytes).map_err(|error| unreadable(error.to_string()))?;
+        }
+        let document = Document::read(&bytes).map_err(|mut why| {
+            why.line += self.read;
+            unreadable(why.to_string())
+        })?;
+        self.ready.extend(document.text.lines().map(str::to_owned));
+        self.read += self.ready.len();
+        Ok(())
+    }
+}

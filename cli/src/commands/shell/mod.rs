@@ -1,0 +1,167 @@
+//! `hashslot shell`: a REPL on a simulated cluster.
+//!
+//! Lines have the same syntax as in a lesson: `7000> GET k`, `> GET k`, `$ kill 7001`; the `$ ` is
+//! optional. Besides the verbs, there are built-ins for time travel, branches and files.
+
+mod builtins;
+mod complete;
+mod help;
+mod input;
+mod repl;
+
+use std::fs;
+use std::io::{self, IsTerminal, Write};
+use std::path::{Path, PathBuf};
+
+use clap::{Parser, ValueHint};
+use hashslot::failure::Failure;
+use hashslot::node_settings::NodeSettings;
+use hashslot::{output, profile};
+use hashslot_core::base::{Document, Span};
+use hashslot_core::node::Version;
+use hashslot_core::sim::bootstrap::Setup;
+use hashslot_core::sim::session::Session;
+
+use input::{Input, Read};
+use repl::{Sitting, Then};
+
+const EXAMPLES: &str = "\
+Examples:
+  hashslot shell                              three masters, a replica each
+  hashslot shell --masters 5 --replicas 0 --seed 42
+  hashslot shell --profile valkey-9           with the rules of Valkey 9
+  hashslot shell --config redis.conf          with your own settings
+  hashslot shell --load failover.txt          continue a saved run
+  hashslot shell < steps.txt                  with lines from a file
+
+At the prompt:
+  7000> SET user:1 alice      a client of node 7000, as in redis-cli
+  > GET user:1                a client that follows redirects, as redis-cli -c
+  kill 7001                   a verb; $ kill 7001 is the same
+  run until 7004 is master    time passes only in `run` and while you wait for replies
+  back 2s                     if you do something in the past, a branch begins
+  help                        all verbs and words; help kill: one of them
+
+Exit codes:
+  0  done
+  1  a line from a file or pipe was wrong, or a file could not be read
+  2  the command line could not be understood";
+
+/// Maximum number of nodes in the cluster.
+const NODES_MAX: u32 = 1000;
+const NODE_TIMEOUT: Span = Span::from_secs(5);
+
+#[derive(Debug, Parser)]
+#[command(after_help = EXAMPLES)]
+pub struct ShellArgs {
+    /// How many masters share the slots
+    #[arg(long, value_name = "N", default_value_t = 3)]
+    #[arg(value_parser = clap::value_parser!(u16).range(1..=1000))]
+    masters: u16,
+    /// How many replicas each master has
+    #[arg(long, value_name = "N", default_value_t = 1)]
+    #[arg(value_parser = clap::value_parser!(u16).range(0..=10))]
+    replicas: u16,
+    /// cluster-node-timeout of every node, as in 5s or 1500ms [default: 5s]
+    #[arg(long, value_name = "SPAN")]
+    node_timeout: Option<Span>,
+    #[command(flatten)]
+    node: NodeSettings,
+    /// The seed for everything random; the same seed gives the same run
+    #[arg(long, value_name = "N", default_value_t = 7)]
+    seed: u64,
+    /// Whose rules the nodes follow
+    #[arg(long, value_name = "SERVER", default_value = "redis-7.0")]
+    #[arg(value_parser = profile::parser())]
+    profile: Version,
+    /// Continue a run that `save` has written
+    #[arg(
+        long,
+        value_name = "FILE",
+        value_hint = ValueHint::FilePath,
+        conflicts_with_all = ["masters", "replicas", "node_timeout", "seed", "profile"],
+        conflicts_with_all = ["config", "settings"],
+    )]
+    load: Option<PathBuf>,
+}
+
+pub fn run(args: &ShellArgs) -> Result<(), Failure> {
+    let mut sitting = Sitting::new(open(args)?);
+    let mut input = match io::stdin().is_terminal() && io::stdout().is_terminal() {
+        true => Input::terminal()?,
+        false => Input::pipe(),
+    };
+    if input.is_terminal() {
+        greet(&sitting)?;
+    }
+    loop {
+        let line = match hashslot::progress::waiting(|| input.read(&sitting))? {
+            Read::Line(line) => line,
+            Read::Nothing => continue,
+            Read::End => break,
+        };
+        let reply = sitting.do_line(&line);
+        write_lines(&reply.lines)?;
+        input.note(&reply);
+        if reply.then == Then::Leave || output::is_closed() {
+            break;
+        }
+    }
+    input.end()
+}
+
+fn open(args: &ShellArgs) -> Result<Session, Failure> {
+    match &args.load {
+        Some(path) => {
+            let (session, remark) = load(path).map_err(Failure::Said)?;
+            write_lines(remark.as_slice())?;
+            Ok(session)
+        }
+        None => setup(args).map(Session::new),
+    }
+}
+
+fn setup(args: &ShellArgs) -> Result<Setup, Failure> {
+    let nodes = u32::from(args.masters) * (1 + u32::from(args.replicas));
+    if nodes > NODES_MAX {
+        let sentence = format!("{nodes} nodes are too many: a cluster has at most {NODES_MAX}");
+        return Err(Failure::usage(sentence));
+    }
+    let (masters, replicas, seed) = (args.masters, args.replicas, args.seed);
+    let mut setup =
+        Setup { masters, replicas, seed, ..Setup::default() }.with_version(args.profile);
+    setup.config.node_timeout_ms = NODE_TIMEOUT.millis();
+    let timeout = args.node_timeout.map(|it| ("cluster-node-timeout", it.millis().to_string()));
+    args.node.apply(&mut setup.config, timeout.as_slice())?;
+    Ok(setup)
+}
+
+/// Loads and replays a saved run. Returns the session and a note if its ending is missing or
+/// differs.
+fn load(path: &Path) -> Result<(Session, Option<String>), String> {
+    let shown = path.display();
+    let bytes = fs::read(path).map_err(|error| {
+        format!("{shown} cannot be read: {error}; name a file that `save` wrote")
+    })?;
+    let document = Document::read(&bytes).map_err(|error| format!("{shown}: {error}"))?;
+    let opened = Session::open(&document.text).map_err(|error| format!("{shown}: {error}"));
+    opened.map(|(session, ending)| (session, ending.remark()))
+}
+
+fn greet(sitting: &Sitting) -> Result<(), Failure> {
+    let ports = sitting.ports();
+    let ends = ports.first().zip(ports.last());
+    let range = ends.map(|(first, last)| format!(", {first} to {last}")).unwrap_or_default();
+    let count = ports.len();
+    let text =
+        format!("A cluster of {count} nodes{range}. Tab completes, `help` explains, `quit` ends.");
+    write_lines(&[text])
+}
+
+fn write_lines(lines: &[String]) -> Result<(), Failure> {
+    let mut out = output::stdout();
+    for line in lines {
+        writeln!(out, "{line}")?;
+    }
+    Ok(out.flush()?)
+}

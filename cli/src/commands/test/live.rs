@@ -1,0 +1,52 @@
+//! Tests a lesson on real nodes.
+
+use std::sync::Arc;
+
+use hashslot::failure::Failure;
+use hashslot_core::lesson::{Finding, Lesson};
+
+/// Starts real nodes on the named target, runs a lesson on them, and returns the deviations from
+/// its expected output.
+#[cfg(unix)]
+pub fn play_on(
+    target: &str,
+    image: Option<&str>,
+    allows_outside: bool,
+    lesson: &Arc<Lesson>,
+) -> Result<Vec<Finding>, Failure> {
+    use hashslot::real::docker::{DEFAULT_IMAGE, Docker};
+    use hashslot::real::{Cluster, Options, Program, Target, TargetKind, play};
+    use hashslot_core::lab::setup_of;
+    use hashslot_core::node::Version;
+
+    let cannot = |trouble: hashslot::real::Trouble| Failure::usage(trouble.to_string());
+    hashslot::lessons::refuse_config(lesson)?;
+    let version = lesson.front.version;
+    let target = match target.parse().map_err(cannot)? {
+        TargetKind::Processes => Target::Processes(Program::find(version).map_err(cannot)?),
+        TargetKind::Docker if image.is_none() && version != Version::default() => {
+            return Err(Failure::usage(format!(
+                "this lesson follows {}: name an image with that server, with --image",
+                version.title()
+            )));
+        }
+        TargetKind::Docker => {
+            Target::Docker(Docker::find(image.unwrap_or(DEFAULT_IMAGE)).map_err(cannot)?)
+        }
+    };
+    let setup = setup_of(&lesson.front);
+    let options = Options { is_confined: !allows_outside, ..Options::default() };
+    let mut cluster = Cluster::on(&target, &setup, options).map_err(cannot)?;
+    Ok(play(Arc::clone(lesson), &mut cluster, |_, _, _| {}))
+}
+
+/// Always fails: real nodes are controlled with Unix signals.
+#[cfg(not(unix))]
+pub fn play_on(
+    _: &str,
+    _: Option<&str>,
+    _: bool,
+    _: &Arc<Lesson>,
+) -> Result<Vec<Finding>, Failure> {
+    Err(Failure::usage("real nodes work on Unix only: use --on simulator"))
+}

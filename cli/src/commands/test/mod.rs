@@ -1,0 +1,280 @@
+//! `hashslot test`: lessons as tests.
+//!
+//! Every step of a lesson is run and its output compared, every prediction must have exactly one
+//! right option, and every counter-run must come true. `--update` rewrites the expected output from
+//! the run. Results go to standard output, diagnostics to standard error. `--on processes` or
+//! `docker` runs lessons on real nodes instead, skipping what only the simulator can do.
+
+mod diff;
+mod live;
+mod report;
+mod seeds;
+mod variants;
+
+use std::ffi::OsString;
+use std::fs;
+use std::path::Path;
+use std::sync::Arc;
+
+use clap::{Parser, ValueEnum, ValueHint};
+use hashslot::course::{Course, Folder, Text, broken_references};
+use hashslot::failure::Failure;
+use hashslot::lessons::{self, Found};
+use hashslot::terminal::harmless;
+use hashslot::{file, profile};
+use hashslot_core::base::Document;
+use hashslot_core::lab::Player;
+use hashslot_core::lesson::{Diagnostic, ErrorCodes, Lesson, Version, update};
+
+use crate::errln;
+use diff::Change;
+use report::{Form, Outcome, Report};
+
+/// Maximum number of runs that `--search` tries for each goal.
+const TRIES_MAX: usize = 20_000;
+
+const EXAMPLES: &str = "\
+Examples:
+  hashslot test                            the lessons that come with the program
+  hashslot test my-lesson.md               one file
+  hashslot test docs/lessons/en            all lessons (*.md) in a folder
+  hashslot test my-lesson.md --update      rewrite the expected output from the run
+  hashslot test my-lesson.md --strict      compare $ why, $ events and $ facts exactly, too
+  hashslot test my-lesson.md --seeds 30    with 30 other seeds, too: is it true by chance?
+  hashslot test my-lesson.md --seed 12     with this seed instead of its own
+  hashslot test 8 --profile valkey-9       with the rules of another server: what differs?
+  hashslot test my-lesson.md --search      look for cheaper solutions of its goals: takes minutes
+  hashslot test --json                     for programs, one JSON object per line
+  hashslot test 8 --on processes           on real nodes: needs redis-server 7.0
+  hashslot test 8 --on docker              in containers of a Docker engine
+
+--update prints what it changes. Lines that still match stay as they are, wildcards too. It refuses
+to change an error code without --accept. You must correct wrong predictions yourself.
+
+Exit codes:
+  0  every lesson is right
+  1  a lesson has a mistake, or its run differs from it
+  2  a file cannot be read, or the command line could not be understood";
+
+#[derive(Debug, Parser)]
+#[command(after_help = EXAMPLES)]
+pub struct TestArgs {
+    /// Lessons: files, folders, names or numbers; without any, those that come with the program
+    #[arg(value_name = "FILES", value_hint = ValueHint::AnyPath)]
+    files: Vec<OsString>,
+    /// Rewrite expected output that differs
+    #[arg(long, requires = "files")]
+    update: bool,
+    /// With --update: change error codes, too
+    #[arg(long, requires = "update")]
+    accept: bool,
+    /// Fail also if the output of $ why, $ events or $ facts differs; otherwise that is a note
+    #[arg(long)]
+    strict: bool,
+    /// Where the lessons are played
+    #[arg(long, value_enum, default_value = "simulator", conflicts_with = "update")]
+    on: On,
+    /// With --on docker: an image with redis-server 7.0 or newer, for the containers; else
+    /// redis:7.0.15
+    #[arg(long, value_name = "IMAGE")]
+    image: Option<String>,
+    /// With real nodes: let the lesson send any command, and name any address
+    #[arg(long)]
+    allow_outside: bool,
+    /// Play each lesson with the rules of this server instead of its own
+    #[arg(long, value_name = "SERVER", value_parser = profile::parser())]
+    #[arg(conflicts_with_all = ["update", "on"])]
+    profile: Option<Version>,
+    /// Play each lesson with this seed instead of its own
+    #[arg(long, value_name = "SEED", conflicts_with_all = ["update", "seeds"])]
+    seed: Option<u64>,
+    /// Play each lesson with its own seed and this many others; all runs must be right
+    #[arg(long, value_name = "N", conflicts_with = "update",
+        value_parser = clap::value_parser!(u64).range(1..=10_000))]
+    seeds: Option<u64>,
+    /// Look for solutions of goals that cost less than those in the lessons, which takes minutes
+    #[arg(long, conflicts_with_all = ["update", "on", "seed", "seeds"])]
+    search: bool,
+    /// Print one JSON object per line
+    #[arg(long)]
+    json: bool,
+}
+
+/// What may play a lesson.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum On {
+    /// The simulated cluster
+    Simulator,
+    /// Real redis-server processes on this machine, at real speed
+    Processes,
+    /// The same in containers of a Docker engine
+    Docker,
+}
+
+impl On {
+    /// Returns the name of the real target; `None` for the simulator.
+    fn real(self) -> Option<&'static str> {
+        match self {
+            On::Simulator => None,
+            On::Processes => Some("processes"),
+            On::Docker => Some("docker"),
+        }
+    }
+}
+
+pub fn run(args: &TestArgs) -> Result<(), Failure> {
+    if args.image.is_some() && args.on != On::Docker {
+        return Err(Failure::usage("--image is for containers: use it with --on docker"));
+    }
+    let seed = args.seed.map(|_| "--seed").or(args.seeds.map(|_| "--seeds"));
+    if let (Some(seed), Some(real)) = (seed, args.on.real()) {
+        let said = format!("{seed} is for the simulator: --on {real} plays on nodes without seeds");
+        return Err(Failure::usage(said));
+    }
+    let lessons = find(args)?;
+    let form = if args.json { Form::Json } else { Form::Text };
+    let codes = if args.accept { ErrorCodes::Accept } else { ErrorCodes::Keep };
+    let mut report = Report::new(form, lessons.len());
+    for found in &lessons {
+        report.begin(&found.name);
+        let outcome = match &found.path {
+            Some(path) if args.update => rewrite(found, path, codes)?,
+            _ if args.seed.is_some() || args.seeds.is_some() => with_seeds(found, args),
+            _ if args.search => with_search(found, args),
+            _ => check(found, args)?,
+        };
+        let broken = found.path.as_deref().map(broken_references).unwrap_or_default();
+        let outcome = match outcome {
+            Outcome::Passed(_) if !broken.is_empty() => Outcome::Failed(broken),
+            Outcome::Failed(wrong) => Outcome::Failed([wrong, broken].concat()),
+            Outcome::Updated { changes, left } => {
+                Outcome::Updated { changes, left: [left, broken].concat() }
+            }
+            other => other,
+        };
+        report.add(&found.name, outcome)?;
+    }
+    report.end()?;
+    args.files.iter().map(Path::new).filter(|path| path.is_dir()).for_each(check_needs);
+    Ok(())
+}
+
+/// Prints a note if a lesson in a directory has an unmet prerequisite. Each lesson still works
+/// alone, but they do not form a course.
+fn check_needs(path: &Path) {
+    let folder = Folder::new(path);
+    let texts: Result<Vec<Text>, String> =
+        folder.files().iter().map(|file| folder.read(file)).collect();
+    if let Err(said) = texts.and_then(|texts| Course::of_folder(folder.title(), &texts)) {
+        errln!("note: {}", harmless(&said));
+    }
+}
+
+fn find(args: &TestArgs) -> Result<Vec<Found>, Failure> {
+    if args.files.is_empty() {
+        return Ok(lessons::shelf());
+    }
+    let mut found = Vec::new();
+    for name in &args.files {
+        found.extend(lessons::find_all(name)?);
+    }
+    match found.iter().find(|found| args.update && found.path.is_none()) {
+        Some(built_in) => Err(Failure::usage(format!(
+            "{} comes with the program and cannot be rewritten; name a file",
+            built_in.name
+        ))),
+        None => Ok(found),
+    }
+}
+
+/// Parses a lesson, overriding its server profile if `profile` is given.
+fn read(found: &Found, profile: Option<Version>) -> Result<Arc<Lesson>, Vec<Diagnostic>> {
+    let mut lesson = Lesson::parse_bytes(&found.name, &found.bytes)?;
+    lesson.front.version = profile.unwrap_or(lesson.front.version);
+    lessons::note_config(&lesson);
+    Ok(Arc::new(lesson))
+}
+
+/// Parses a lesson and tests it on the chosen target.
+fn check(found: &Found, args: &TestArgs) -> Result<Outcome, Failure> {
+    let lesson = match read(found, args.profile) {
+        Err(mistakes) => return Ok(Outcome::Broken(mistakes)),
+        Ok(lesson) => lesson,
+    };
+    Ok(match args.on.real() {
+        None => {
+            let own = Outcome::of_test(&Player::test(Arc::clone(&lesson)), args.strict);
+            match own.findings().is_empty() {
+                true => variants::check(&lesson, args.strict).unwrap_or(own),
+                false => own,
+            }
+        }
+        Some(real) => {
+            let found = live::play_on(real, args.image.as_deref(), args.allow_outside, &lesson)?;
+            Outcome::of(&lesson, &found, args.strict)
+        }
+    })
+}
+
+/// Parses a lesson and tests it with the seeds from `--seed` or `--seeds`.
+fn with_seeds(found: &Found, args: &TestArgs) -> Outcome {
+    let lesson = match read(found, args.profile) {
+        Err(mistakes) => return Outcome::Broken(mistakes),
+        Ok(lesson) => lesson,
+    };
+    let seeds = match args.seed {
+        Some(seed) => vec![seed],
+        None => seeds::own_and_others(&lesson, args.seeds.unwrap_or(0)),
+    };
+    seeds::play(&lesson, &seeds, args.strict)
+}
+
+/// Parses and tests a lesson, and searches for cheaper solutions to its goals.
+fn with_search(found: &Found, args: &TestArgs) -> Outcome {
+    let lesson = match read(found, args.profile) {
+        Err(mistakes) => return Outcome::Broken(mistakes),
+        Ok(lesson) => lesson,
+    };
+    let player = Player::test(Arc::clone(&lesson));
+    let cheaper = Player::search(Arc::clone(&lesson), TRIES_MAX);
+    Outcome::of(&lesson, &[player.findings(), &cheaper].concat(), args.strict)
+}
+
+/// Runs a lesson and rewrites the expected output in its file, keeping the file's encoding.
+fn rewrite(found: &Found, path: &Path, codes: ErrorCodes) -> Result<Outcome, Failure> {
+    let document = match Document::read(&found.bytes) {
+        Ok(document) => document,
+        Err(why) => return Ok(Outcome::Broken(vec![Diagnostic::of_file(&found.name, why)])),
+    };
+    let lesson = match Lesson::parse(&found.name, &document.text) {
+        Ok(lesson) => Arc::new(lesson),
+        Err(mistakes) => return Ok(Outcome::Broken(mistakes)),
+    };
+    let player = Player::test(Arc::clone(&lesson));
+    let new = match update(&lesson, player.findings(), codes) {
+        Ok(new) => new,
+        Err(refused) => return Ok(Outcome::Failed(refused)),
+    };
+    if new == lesson.source {
+        return Ok(Outcome::of_test(&player, true));
+    }
+    let unchanged = |why: &str| Failure::new(format!("{} was not changed: {why}", path.display()));
+    // Replace the file only if the new text still parses as a lesson.
+    let updated = Lesson::parse(&found.name, &new).map_err(|mistakes| {
+        let first = mistakes.first().map_or("", |mistake| &mistake.message);
+        unchanged(&format!("a lesson cannot contain its new output ({first}); write it by hand"))
+    })?;
+    let Some(bytes) = document.form.write(&new) else {
+        return Err(unchanged("its encoding lacks a character of the output; save it as UTF-8"));
+    };
+    if fs::read(path).is_ok_and(|now| now != found.bytes) {
+        return Err(unchanged("it was changed in the meantime; update again"));
+    }
+    file::replace(path, &bytes).map_err(|error| unchanged(&error.to_string()))?;
+    let changes = Change::between(&lesson.source, &new);
+    let left = match Outcome::of_test(&Player::test(Arc::new(updated)), true) {
+        Outcome::Failed(left) => left,
+        _ => Vec::new(),
+    };
+    Ok(Outcome::Updated { changes, left })
+}

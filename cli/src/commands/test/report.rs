@@ -1,0 +1,199 @@
+//! The output of `hashslot test`: one line per lesson, its diagnostics, and a summary.
+//!
+//! The progress line on standard error shows which lesson is running.
+
+use std::io::Write;
+
+use hashslot::failure::Failure;
+use hashslot::output;
+use hashslot::terminal::{Ink, Terminal, harmless};
+use hashslot_core::lab::Player;
+use hashslot_core::lesson::{Diagnostic, Finding, Lesson, render_all};
+use hashslot_core::view::counted;
+use serde::Serialize;
+
+use super::diff::{Change, Way};
+use crate::errln;
+
+/// The result of testing one lesson.
+pub enum Outcome {
+    /// The lesson passed. Holds the wording differences that only `--strict` rejects.
+    Passed(Vec<Diagnostic>),
+    /// The run differs from the lesson.
+    Failed(Vec<Diagnostic>),
+    /// The lesson does not parse.
+    Broken(Vec<Diagnostic>),
+    /// The file was rewritten. `left` holds the errors that the author must fix by hand.
+    Updated { changes: Vec<Change>, left: Vec<Diagnostic> },
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Form {
+    Text,
+    Json,
+}
+
+pub struct Report {
+    form: Form,
+    out: Terminal,
+    err: Terminal,
+    /// The total number of lessons; the next fields count those started, passed and rewritten.
+    all: usize,
+    begun: usize,
+    passed: usize,
+    updated: usize,
+}
+
+/// One line of JSON output.
+#[derive(Serialize)]
+#[serde(tag = "kind", rename_all = "snake_case")]
+enum Row<'a> {
+    Lesson {
+        file: &'a str,
+        result: &'a str,
+        findings: &'a [Diagnostic],
+        notes: &'a [Diagnostic],
+        changes: &'a [Change],
+    },
+    End {
+        lessons: usize,
+        passed: usize,
+        failed: usize,
+        updated: usize,
+    },
+}
+
+const WORDING_HELP: &str =
+    "new versions of hashslot may explain this in other words; --update writes the new ones";
+
+impl Outcome {
+    /// The outcome of a run. Unless the test is strict, reworded explanations are only notes.
+    pub fn of(lesson: &Lesson, found: &[Finding], is_strict: bool) -> Outcome {
+        let lines: Vec<&str> = lesson.source.lines().collect();
+        let diagnostic = |finding: &Finding| finding.diagnostic_in(&lesson.file, &lines);
+        let errors = found.iter().filter(|finding| is_strict || !finding.is_wording());
+        let errors: Vec<Diagnostic> = errors.map(diagnostic).collect();
+        if !errors.is_empty() {
+            return Outcome::Failed(errors);
+        }
+        let note =
+            |it: Diagnostic| Diagnostic { help: format!("{}\n{WORDING_HELP}", it.help), ..it };
+        Outcome::Passed(found.iter().map(diagnostic).map(note).collect())
+    }
+
+    pub fn of_test(player: &Player, is_strict: bool) -> Outcome {
+        Outcome::of(player.lesson(), player.findings(), is_strict)
+    }
+
+    fn notes(&self) -> &[Diagnostic] {
+        match self {
+            Outcome::Passed(notes) => notes,
+            Outcome::Failed(_) | Outcome::Broken(_) | Outcome::Updated { .. } => &[],
+        }
+    }
+
+    fn name(&self) -> &'static str {
+        match self {
+            Outcome::Passed(_) => "passed",
+            Outcome::Failed(_) => "failed",
+            Outcome::Broken(_) => "broken",
+            Outcome::Updated { .. } => "updated",
+        }
+    }
+
+    pub fn findings(&self) -> &[Diagnostic] {
+        match self {
+            Outcome::Passed(_) => &[],
+            Outcome::Failed(found) | Outcome::Broken(found) => found,
+            Outcome::Updated { left, .. } => left,
+        }
+    }
+
+    fn changes(&self) -> &[Change] {
+        match self {
+            Outcome::Updated { changes, .. } => changes,
+            Outcome::Passed(_) | Outcome::Failed(_) | Outcome::Broken(_) => &[],
+        }
+    }
+}
+
+impl Report {
+    pub fn new(form: Form, all: usize) -> Report {
+        let (out, err) = (Terminal::stdout(), Terminal::stderr());
+        Report { form, out, err, all, begun: 0, passed: 0, updated: 0 }
+    }
+
+    /// Shows the current lesson on the progress line.
+    pub fn begin(&mut self, name: &str) {
+        self.begun += 1;
+        hashslot::progress::set(format!("{}/{} {name}", self.begun, self.all));
+    }
+
+    pub fn add(&mut self, name: &str, outcome: Outcome) -> Result<(), Failure> {
+        self.passed += usize::from(outcome.findings().is_empty());
+        self.updated += usize::from(!outcome.changes().is_empty());
+        match self.form {
+            Form::Json => write_row(&Row::Lesson {
+                file: name,
+                result: outcome.name(),
+                findings: outcome.findings(),
+                notes: outcome.notes(),
+                changes: outcome.changes(),
+            }),
+            Form::Text => self.write_text(name, &outcome),
+        }
+    }
+
+    fn write_text(&self, name: &str, outcome: &Outcome) -> Result<(), Failure> {
+        let is_right = outcome.findings().is_empty();
+        let ink = if is_right { Ink::Good } else { Ink::Bad };
+        let mut out = output::stdout();
+        writeln!(out, "{}  {}", self.out.paint(ink, outcome.name()), harmless(name))?;
+        for change in outcome.changes() {
+            let (sign, ink) = match change.way {
+                Way::Went => ('-', Ink::Bad),
+                Way::Came => ('+', Ink::Good),
+            };
+            let text = format!("{:>5} {sign} {}", change.line, harmless(&change.text));
+            writeln!(out, "{}", self.out.paint(ink, &text))?;
+        }
+        out.flush()?;
+        for note in outcome.notes() {
+            errln!("\n{}", note.render_note(self.err.colour));
+        }
+        if !is_right {
+            errln!("\n{}", render_all(outcome.findings(), self.err.colour));
+        }
+        Ok(())
+    }
+
+    /// Prints the summary. Fails if any lesson failed.
+    pub fn end(self) -> Result<(), Failure> {
+        let failed = self.all - self.passed;
+        match self.form {
+            Form::Json => write_row(&Row::End {
+                lessons: self.all,
+                passed: self.passed,
+                failed,
+                updated: self.updated,
+            })?,
+            Form::Text => {
+                let ink = if failed == 0 { Ink::Good } else { Ink::Bad };
+                let verb = if self.passed == 1 || self.all == 1 { "is" } else { "are" };
+                let all = counted(self.all as u64, "lesson");
+                let text = format!("{} of {all} {verb} right", self.passed);
+                writeln!(output::stdout(), "{}", self.out.paint(ink, &text))?;
+            }
+        }
+        match failed {
+            0 => Ok(()),
+            _ => Err(Failure::Shown),
+        }
+    }
+}
+
+fn write_row(row: &Row) -> Result<(), Failure> {
+    let mut out = output::stdout();
+    serde_json::to_writer(&mut out, row)?;
+    Ok(writeln!(out)?)
+}

@@ -1,0 +1,7 @@
+//! Deprecated names of earlier releases. Nothing in hashslot uses them.
+
+#![allow(deprecated)]
+
+mod paths;
+
+pub use paths::*;

@@ -1,0 +1,72 @@
+//! Removes the leftovers of earlier runs.
+//!
+//! A run cleans up after itself, even when interrupted. It leaves resources behind only if it was
+//! killed or asked to keep its nodes. These are found by their owner mark. Resources of an active
+//! run, and unmarked ones, are not touched.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use rustix::process::{Pid, Signal, kill_process};
+
+use super::docker::{self, Docker};
+use super::faults::firewall;
+use super::owner::Owner;
+use super::process::loopback;
+use super::process::run_dir::Folder;
+
+/// Removes leftover processes, directories, firewall tables and containers. Returns one message for
+/// each item removed or skipped.
+pub fn clean() -> Vec<String> {
+    let mut told = Vec::new();
+    for (folder, owner) in Folder::all() {
+        match owner {
+            Owner::Gone => remove_folder(&folder, &mut told),
+            Owner::Alive | Owner::Elsewhere => {
+                told.push(format!("left {}: its run is still active", folder.display()));
+            }
+        }
+    }
+    for (table, network) in firewall::tables() {
+        if !loopback::is_taken(network) {
+            told.push(match firewall::remove(&table) {
+                Ok(()) => format!("removed firewall table {table}"),
+                Err(trouble) => format!("left firewall table {table}: {trouble}"),
+            });
+        }
+    }
+    let swept = Docker::connect(docker::DEFAULT_IMAGE).and_then(|engine| docker::sweep(&engine));
+    match swept {
+        Ok(lines) => told.extend(lines),
+        Err(trouble) => told.push(format!("did not check containers: {trouble}")),
+    }
+    told
+}
+
+/// Kills the processes running in a directory, and removes it.
+fn remove_folder(folder: &Path, told: &mut Vec<String>) {
+    for (pid, name) in workers(folder) {
+        // The process may have exited in the meantime.
+        let _ = kill_process(pid, Signal::KILL);
+        told.push(format!("ended {name}, process {}", pid.as_raw_nonzero()));
+    }
+    let shown = folder.display();
+    told.push(match fs::remove_dir_all(folder) {
+        Ok(()) => format!("removed {shown}"),
+        Err(error) => format!("left {shown}: {error}; remove it by hand"),
+    });
+}
+
+/// Returns the PID and name of each process whose working directory is in or below `folder`. Empty
+/// without `/proc`.
+fn workers(folder: &Path) -> Vec<(Pid, String)> {
+    let folder = fs::canonicalize(folder).unwrap_or_else(|_| folder.to_owned());
+    let processes = fs::read_dir("/proc").into_iter().flatten().flatten();
+    let worker = |path: PathBuf| {
+        let pid = Pid::from_raw(path.file_name()?.to_str()?.parse().ok()?)?;
+        let is_inside = fs::read_link(path.join("cwd")).ok()?.starts_with(&folder);
+        let name = fs::read_to_string(path.join("comm")).unwrap_or_default();
+        is_inside.then(|| (pid, name.trim().to_owned()))
+    };
+    processes.filter_map(|entry| worker(entry.path())).collect()
+}

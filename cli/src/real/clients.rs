@@ -1,0 +1,349 @@
+//! Runs the simulator's clients on real sockets.
+//!
+//! The core crate's client state machine handles redirects, the slot cache and timeouts; this
+//! module performs its effects. Each connection has a thread that connects and reads. All input
+//! arrives through one channel, and its addresses and IDs are translated to those of the script.
+
+use std::collections::BTreeMap;
+use std::io::{Read, Write};
+use std::net::{Shutdown, SocketAddr, TcpStream};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use bytes::{Bytes, BytesMut};
+use hashslot_core::base::{ConnId, Span, Time};
+use hashslot_core::sim::Client;
+use hashslot_core::sim::client::{Args, ClientEffect, ClientInput, ClientNote, Endpoint};
+use hashslot_core::sim::step::{ClientKind, ClientName};
+use hashslot_core::store::{Protocol, Reply, decode_call, decode_reply, encode_call, encode_reply};
+
+use super::address_translator::Tongue;
+use super::external::Login;
+use super::stop;
+
+/// How long the kernel tries to connect (Linux: `tcp_syn_retries`).
+const CONNECT_MAX: Duration = Duration::from_secs(127);
+
+/// If a reply arrives within this time, it is printed before what other clients received meanwhile.
+const AT_ONCE: Duration = Duration::from_millis(400);
+
+/// Extra wait after a client's timeout, so that it can report that it is still waiting.
+const MOMENT: Duration = Duration::from_millis(1);
+/// The interval at which a wait checks for an interrupt.
+const PAUSE: Duration = Duration::from_millis(100);
+
+/// An event observed by a client.
+#[derive(Clone, Debug)]
+pub struct Noted {
+    pub client: ClientName,
+    pub kind: ClientKind,
+    pub note: ClientNote,
+}
+
+/// The clients of a script, connected to real nodes.
+pub struct Clients {
+    begun: Instant,
+    users: Vec<User>,
+    inbox: Receiver<Arrival>,
+    outbox: Sender<Arrival>,
+    noted: Vec<Noted>,
+    /// Events of other clients, deferred because one client got an immediate reply.
+    later: Vec<Noted>,
+    /// The credentials that every new connection sends first.
+    login: Option<Login>,
+    patience: Span,
+}
+
+struct User {
+    name: ClientName,
+    client: Client,
+    links: BTreeMap<ConnId, Link>,
+}
+
+/// A client connection. `stream` is `None` while connecting.
+#[derive(Default)]
+struct Link {
+    stream: Option<TcpStream>,
+    rest: BytesMut,
+}
+
+/// A message from a connection's reader thread.
+struct Arrival {
+    user: usize,
+    conn: ConnId,
+    what: What,
+}
+
+enum What {
+    Up(TcpStream),
+    Refused,
+    Bytes(Bytes),
+    Closed,
+}
+
+impl Clients {
+    /// Creates an empty set of clients. `patience` is how long a step waits for a reply before the
+    /// script continues. `login`, if given, is sent on every connection.
+    pub fn new(patience: Span, login: Option<Login>) -> Clients {
+        let (outbox, inbox) = channel();
+        Clients {
+            begun: Instant::now(),
+            users: Vec::new(),
+            inbox,
+            outbox,
+            noted: Vec::new(),
+            later: Vec::new(),
+            login,
+            patience,
+        }
+    }
+
+    pub fn has(&self, name: &ClientName) -> bool {
+        self.users.iter().any(|user| user.name == *name)
+    }
+
+    /// Adds a client whose first node is `via`, an address in the script's terms.
+    pub fn add(&mut self, name: ClientName, kind: ClientKind, via: Endpoint) {
+        let client = Client::new(kind, via).with_patience(self.patience);
+        self.users.push(User { name, client, links: BTreeMap::new() });
+    }
+
+    /// Whether the named client is waiting for a reply.
+    pub fn is_waiting(&self, name: &ClientName) -> bool {
+        self.users.iter().any(|user| user.name == *name && user.client.unanswered() > 0)
+    }
+
+    /// Whether any client is waiting for a reply from `node`, an address in the script's terms.
+    pub fn has_one_waiting_at(&self, node: Endpoint) -> bool {
+        let mut clients = self.users.iter().map(|user| &user.client);
+        clients.any(|client| client.unanswered() > 0 && client.at() == node)
+    }
+
+    pub fn ask(&mut self, name: &ClientName, args: &[Bytes], names: &impl Tongue) {
+        if let Some(index) = self.users.iter().position(|user| user.name == *name) {
+            self.hand(index, ClientInput::Ask(Args::from(args)), names);
+        }
+    }
+
+    /// Sends a command from the named client, and waits until the reply arrives or `(waiting)` is
+    /// printed.
+    ///
+    /// A node sends the reply to PUBLISH before another node can notify its subscribers, but each
+    /// connection has its own reader thread, so the observed order is a race. Events that other
+    /// clients receive at that time are therefore deferred to the next step.
+    pub fn ask_and_wait(&mut self, name: &ClientName, args: &[Bytes], names: &impl Tongue) {
+        let asked = Instant::now();
+        let limit = asked + Duration::from_micros(self.patience.micros()) + MOMENT;
+        self.noted.append(&mut self.later);
+        let before = self.noted.len();
+        self.ask(name, args, names);
+        while self.is_waiting(name) && Instant::now() < limit {
+            self.live_a_little(limit, names);
+        }
+        if asked.elapsed() < AT_ONCE {
+            let heard = self.noted.split_off(before);
+            let is_own = |noted: &Noted| noted.client == *name;
+            let (own, later): (Vec<Noted>, Vec<Noted>) = heard.into_iter().partition(is_own);
+            self.noted.extend(own);
+            self.later = later;
+        }
+    }
+
+    /// Processes client I/O for the given duration, or until interrupted.
+    pub fn live_for(&mut self, span: Duration, names: &impl Tongue) {
+        let limit = Instant::now() + span;
+        while Instant::now() < limit && !stop::is_wanted() {
+            self.live_a_little(limit.min(Instant::now() + PAUSE), names);
+        }
+    }
+
+    /// Drains the client events collected so far.
+    pub fn take_notes(&mut self) -> Vec<Noted> {
+        std::mem::take(&mut self.noted)
+    }
+
+    /// Processes client I/O and timers, blocking until some input arrives, a timer fires, or
+    /// `until`.
+    pub fn live_a_little(&mut self, until: Instant, names: &impl Tongue) {
+        self.noted.append(&mut self.later);
+        self.wake(names);
+        let now = Instant::now();
+        let wakes_at = self.users.iter().filter_map(|user| user.client.wakes_at()).min();
+        let wakes_at = wakes_at.map(|at| self.begun + Duration::from_micros(at.micros()));
+        let until = wakes_at.map_or(until, |at| at.min(until));
+        match self.inbox.recv_timeout(until.saturating_duration_since(now)) {
+            Ok(arrival) => self.on_arrival(arrival, names),
+            Err(RecvTimeoutError::Timeout | RecvTimeoutError::Disconnected) => {}
+        }
+        while let Ok(arrival) = self.inbox.try_recv() {
+            self.on_arrival(arrival, names);
+        }
+        self.wake(names);
+    }
+
+    fn now(&self) -> Time {
+        Time::from_micros(self.begun.elapsed().as_micros() as u64)
+    }
+
+    fn wake(&mut self, names: &impl Tongue) {
+        let now = self.now();
+        for index in 0..self.users.len() {
+            if self.users[index].client.wakes_at().is_some_and(|at| at <= now) {
+                self.hand(index, ClientInput::Wake, names);
+            }
+        }
+    }
+
+    fn on_arrival(&mut self, arrival: Arrival, names: &impl Tongue) {
+        let Arrival { user, conn, what } = arrival;
+        let Some(link) = self.users[user].links.get_mut(&conn) else {
+            if let What::Up(stream) = what {
+                close(&stream);
+            }
+            return;
+        };
+        match what {
+            What::Up(stream) => {
+                link.stream = Some(stream);
+                self.hand(user, ClientInput::LinkUp { conn }, names);
+            }
+            What::Refused => {
+                self.users[user].links.remove(&conn);
+                self.hand(user, ClientInput::LinkRefused { conn }, names);
+            }
+            What::Closed => {
+                self.users[user].links.remove(&conn);
+                self.hand(user, ClientInput::LinkClosed { conn }, names);
+            }
+            What::Bytes(bytes) => {
+                link.rest.extend_from_slice(&bytes);
+                let bytes = translated(&mut link.rest, names);
+                self.hand(user, ClientInput::Received { conn, bytes }, names);
+            }
+        }
+    }
+
+    /// Passes an input to a client's state machine and performs its effects.
+    fn hand(&mut self, index: usize, input: ClientInput, names: &impl Tongue) {
+        let now = self.now();
+        let mut effects = Vec::new();
+        self.users[index].client.handle(now, input, &mut effects);
+        for effect in effects {
+            let user = &mut self.users[index];
+            match effect {
+                ClientEffect::Connect { conn, to } => {
+                    user.links.insert(conn, Link::default());
+                    let (place, outbox) = (names.real_place(to), self.outbox.clone());
+                    let login = self.login.clone();
+                    thread::spawn(move || carry(place, (index, conn), login, &outbox));
+                }
+                ClientEffect::Send { conn, bytes } => {
+                    let stream = user.links.get(&conn).and_then(|link| link.stream.as_ref());
+                    if let Some(mut stream) = stream {
+                        // The reader thread reports a closed connection.
+                        let _ = stream.write_all(&call_to_real(bytes, names));
+                    }
+                }
+                ClientEffect::Close { conn } => {
+                    if let Some(Link { stream: Some(stream), .. }) = user.links.remove(&conn) {
+                        close(&stream);
+                    }
+                }
+                ClientEffect::Note(note) => {
+                    let (client, kind) = (user.name.clone(), user.client.kind());
+                    self.noted.push(Noted { client, kind, note });
+                }
+            }
+        }
+    }
+}
+
+impl Drop for Clients {
+    fn drop(&mut self) {
+        for link in self.users.iter().flat_map(|user| user.links.values()) {
+            if let Some(stream) = &link.stream {
+                close(stream);
+            }
+        }
+    }
+}
+
+/// Shuts down both directions, which ends the connection's reader thread.
+fn close(stream: &TcpStream) {
+    // The peer may have closed it already.
+    let _ = stream.shutdown(Shutdown::Both);
+}
+
+/// The body of a connection's thread: connects, authenticates, then forwards received bytes until
+/// the connection closes.
+fn carry(
+    place: Option<SocketAddr>,
+    (user, conn): (usize, ConnId),
+    login: Option<Login>,
+    outbox: &Sender<Arrival>,
+) {
+    let tell = |what| outbox.send(Arrival { user, conn, what }).is_ok();
+    let open = || -> std::io::Result<(TcpStream, TcpStream)> {
+        let place = place.ok_or(std::io::ErrorKind::ConnectionRefused)?;
+        let mut stream = TcpStream::connect_timeout(&place, CONNECT_MAX)?;
+        stream.set_nodelay(true)?;
+        if let Some(login) = &login {
+            login.enter(&mut stream)?;
+        }
+        Ok((stream.try_clone()?, stream))
+    };
+    let Ok((ours, mut stream)) = open() else {
+        tell(What::Refused);
+        return;
+    };
+    if !tell(What::Up(ours)) {
+        return;
+    }
+    let mut chunk = [0; 16 * 1024];
+    loop {
+        match stream.read(&mut chunk) {
+            Ok(0) | Err(_) => {
+                tell(What::Closed);
+                return;
+            }
+            Ok(read) if tell(What::Bytes(Bytes::copy_from_slice(&chunk[..read]))) => {}
+            Ok(_) => return,
+        }
+    }
+}
+
+/// Rewrites an encoded command from the script's addresses and IDs to the real ones.
+fn call_to_real(bytes: Bytes, names: &impl Tongue) -> Bytes {
+    match decode_call(&mut BytesMut::from(&bytes[..])) {
+        Ok(Some(args)) => encode_call(&names.call_to_real(&args)),
+        Ok(None) | Err(_) => bytes,
+    }
+}
+
+/// Consumes the complete replies in `rest` and re-encodes them with the script's addresses and IDs.
+fn translated(rest: &mut BytesMut, names: &impl Tongue) -> Bytes {
+    let mut out = BytesMut::new();
+    while let Ok(Some(reply)) = decode_reply(rest) {
+        let reply = names.reply_to_script(reply);
+        encode_reply(&reply, protocol_of(&reply), &mut out);
+    }
+    out.freeze()
+}
+
+/// Returns a protocol in which the reply round-trips: RESP2 if it has a null array, since RESP3 has
+/// only one null.
+fn protocol_of(reply: &Reply) -> Protocol {
+    match has_null_array(reply) {
+        true => Protocol::Resp2,
+        false => Protocol::Resp3,
+    }
+}
+
+fn has_null_array(reply: &Reply) -> bool {
+    match reply {
+        Reply::NullArray => true,
+        Reply::Array(items) => items.iter().any(has_null_array),
+        _ => false,
+    }
+}

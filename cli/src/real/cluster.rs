@@ -1,0 +1,442 @@
+//! A cluster of real nodes that executes script lines and returns their output.
+//!
+//! Each step maps to the corresponding real operation. A step that cannot be executed prints
+//! `(refused)` with the reason, and is never silently skipped. Time is real: `$ run 5s` takes five
+//! seconds. Conditions are polled every few milliseconds.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::net::{Ipv4Addr, SocketAddrV4};
+use std::time::Duration;
+
+use bytes::Bytes;
+use hashslot_core::base::{NodeId, Span};
+use hashslot_core::node::spec_of;
+use hashslot_core::sim::condition::Condition;
+use hashslot_core::sim::step::{
+    Ask, ClientKind, ClientName, Data, Line, MessageKind, Party, Port, Step, Way,
+};
+use hashslot_core::sim::{Level, Setup, Trace, World};
+use hashslot_core::store::Reply;
+
+use super::admin::Admin;
+use super::clients::{Clients, Noted};
+use super::faults::links::packet_type;
+use super::guard::{self, Scope};
+use super::nodes::{NODES_CONF, Nodes, Options, Persistence, Verdict};
+use super::{
+    Names, Program, Standing, Target, Topology, Trouble, condition, create_cluster, settings,
+};
+
+/// Real nodes, the script's clients, and the mapping between real and script addresses and IDs.
+pub struct Cluster {
+    clients: Clients,
+    admin: Admin,
+    eyes: Admin,
+    nodes: Box<dyn Nodes>,
+    names: Names,
+    ids: BTreeMap<Port, NodeId>,
+    /// A simulated world with the same setup, used only for its node IDs.
+    namesakes: World,
+}
+
+impl Cluster {
+    /// Starts the nodes of a setup as processes, and forms its cluster.
+    pub fn start(program: &Program, setup: &Setup) -> Result<Cluster, Trouble> {
+        Cluster::with_settings(program, setup, Persistence::Keep, &[])
+    }
+
+    /// Starts the nodes of a setup as processes with extra redis.conf settings, and forms its
+    /// cluster.
+    pub fn with_settings(
+        program: &Program,
+        setup: &Setup,
+        persistence: Persistence,
+        settings: &[(&str, &str)],
+    ) -> Result<Cluster, Trouble> {
+        let own = |(name, value): &(&str, &str)| ((*name).to_owned(), (*value).to_owned());
+        let settings = settings.iter().map(own).collect();
+        let options = Options { persistence, settings, ..Options::default() };
+        Cluster::on(&Target::Processes(program.clone()), setup, options)
+    }
+
+    /// Starts the nodes of a setup on a target, and forms its cluster.
+    pub fn on(target: &Target, setup: &Setup, mut options: Options) -> Result<Cluster, Trouble> {
+        options.settings.splice(0..0, settings::of_a_setup(setup));
+        options.sentinels = setup.sentinel_ports();
+        let is_confined = options.is_confined;
+        let mut cluster = Cluster {
+            clients: Clients::new(setup.patience, None),
+            admin: Admin::default(),
+            eyes: Admin::glancing(),
+            nodes: target.start(setup.first_port, setup.nodes(), options)?,
+            names: Names::default(),
+            ids: BTreeMap::new(),
+            namesakes: World::new(setup.clone()),
+        };
+        for port in cluster.nodes.ports() {
+            cluster.get_to_know(port)?;
+        }
+        create_cluster::found(&mut cluster, setup)?;
+        cluster.names.is_confined = is_confined;
+        Ok(cluster)
+    }
+
+    pub fn nodes(&self) -> &dyn Nodes {
+        &*self.nodes
+    }
+
+    /// Mutable access to the nodes, for operations that have no script step.
+    pub fn nodes_mut(&mut self) -> &mut dyn Nodes {
+        &mut *self.nodes
+    }
+
+    pub fn setup(&self) -> &Setup {
+        self.namesakes.setup()
+    }
+
+    pub fn names(&self) -> &Names {
+        &self.names
+    }
+
+    /// The real id of a node.
+    pub fn id_of(&self, port: Port) -> Option<NodeId> {
+        self.ids.get(&port).copied()
+    }
+
+    /// Sends an out-of-band command and returns the untranslated reply; `None` if the node is not
+    /// running or does not reply.
+    pub fn ask_node(&mut self, port: Port, words: &[&str]) -> Option<Reply> {
+        let place = self.open_door(port)?;
+        self.admin.ask(port, place, words)
+    }
+
+    /// Like [`Cluster::ask_node`], but with a short timeout if a client is waiting on the node: the
+    /// node may be blocked, and waiting would use up lesson time. Other nodes get the full timeout,
+    /// since slowness there means a loaded machine.
+    pub fn glance(&mut self, port: Port, words: &[&str]) -> Option<Reply> {
+        let place = self.open_door(port)?;
+        let is_busy = self.clients.has_one_waiting_at(endpoint(port));
+        let by = if is_busy { &mut self.eyes } else { &mut self.admin };
+        by.ask(port, place, words)
+    }
+
+    pub fn ask_text(&mut self, port: Port, words: &[&str]) -> Option<String> {
+        let place = self.open_door(port)?;
+        self.admin.text(port, place, words)
+    }
+
+    /// Returns the address for out-of-band commands, or `None` if the node is not running.
+    fn open_door(&self, port: Port) -> Option<SocketAddrV4> {
+        let is_running = self.nodes.standing(port) == Some(Standing::Running);
+        self.nodes.door(port).filter(|_| is_running)
+    }
+
+    /// Returns a node's parsed `CLUSTER NODES` reply.
+    pub fn topology(&mut self, port: Port) -> Option<Topology> {
+        Topology::parse(&self.ask_text(port, &["CLUSTER", "NODES"])?)
+    }
+
+    /// Executes a script line and returns its output.
+    pub fn perform(&mut self, line: &Line) -> Vec<String> {
+        let mut printed = Vec::new();
+        let verdict = match line {
+            Line::Step(step) => {
+                let (noted, verdict) = self.apply(step);
+                for Noted { client, kind, note } in noted {
+                    printed.extend(note.lines(&prompt_name(&client), kind));
+                }
+                verdict
+            }
+            Line::Ask(Ask::Log(port)) => {
+                printed.extend(self.lines_of(&self.nodes.log_text(*port)));
+                Ok(())
+            }
+            Line::Ask(Ask::NodesConf(port)) => {
+                printed.extend(self.lines_of(&self.nodes.file(*port, NODES_CONF)));
+                Ok(())
+            }
+            Line::Ask(_) => Err(Trouble::new("only the simulator can show this")),
+        };
+        printed.extend(verdict.err().map(|trouble| format!("(refused) {trouble}")));
+        printed
+    }
+
+    /// Splits a node's file into lines, translated to the script's addresses and IDs.
+    fn lines_of(&self, text: &str) -> Vec<String> {
+        let text = self.names.text_to_script(text.as_bytes());
+        text.lines().map(str::to_owned).collect()
+    }
+
+    /// Executes a step, blocking until it is complete. Returns the client events and whether the
+    /// step succeeded.
+    pub fn apply(&mut self, step: &Step) -> (Vec<Noted>, Verdict) {
+        let verdict = match self.namesakes.with_ids(step).map(Cow::into_owned) {
+            Ok(step) => self.follow(&step),
+            Err(hint) => refused(&hint),
+        };
+        (self.clients.take_notes(), verdict)
+    }
+
+    fn confine(&mut self, step: &Step) -> Verdict {
+        // A lesson may show the reply to a misspelled command.
+        if let Step::Command { args, .. } = step
+            && spec_of(args).is_none()
+            && args.first().is_some_and(|name| self.is_unknown(&String::from_utf8_lossy(name)))
+        {
+            return Ok(());
+        }
+        let scope = Scope {
+            is_node: &|port| self.nodes.standing(port).is_some(),
+            ip_of: &|port| self.nodes.place(port).map(|place| *place.ip()),
+            has_sentinels: self.setup().sentinels > 0,
+        };
+        guard::check(step, &scope).map_err(|why| {
+            Trouble::new(format!("{why}; if you trust this lesson, add --allow-outside"))
+        })
+    }
+
+    /// Whether every node reports, through `COMMAND INFO`, that it has no command `name`.
+    fn is_unknown(&mut self, name: &str) -> bool {
+        self.nodes.ports().into_iter().all(|port| {
+            let Some(Reply::Array(found)) = self.ask_node(port, &["COMMAND", "INFO", name]) else {
+                return false;
+            };
+            matches!(found[..], [Reply::Null | Reply::NullArray])
+        })
+    }
+
+    fn follow(&mut self, step: &Step) -> Verdict {
+        if self.names.is_confined {
+            self.confine(step)?;
+        }
+        match step {
+            Step::Command { client, args, .. } => self.command(client, args),
+            Step::Client { name, kind, via } => {
+                self.add_client(ClientName::Named(name.clone()), *kind, *via)
+            }
+            Step::Kill(node) => self.nodes.kill(*node),
+            Step::Crash(node) => self.nodes.crash(*node),
+            Step::Restart { node, data } => self.restart(*node, *data),
+            Step::Pause(node) => self.nodes.pause(*node),
+            Step::Resume(node) => self.nodes.resume(*node),
+            Step::Cut { from, to, way } => {
+                self.between(*from, *to, *way, |nodes, from, to| nodes.cut(from, to))
+            }
+            Step::Heal(None) => self.nodes.heal_all(),
+            Step::Heal(Some((one, other))) => {
+                self.between(*one, *other, Way::BothWays, |nodes, from, to| nodes.heal(from, to))
+            }
+            Step::Partition(groups) => self.partition(groups),
+            Step::Drop { kind, from, to, way } => self.drop_messages(*kind, *from, *to, *way),
+            Step::Undrop => self.drop_none(),
+            Step::AddNode(port) => self.add_node(*port),
+            Step::Config { node, name, value } => self.configure(*node, name.as_str(), value),
+            Step::Run(span) => {
+                self.let_pass(*span);
+                Ok(())
+            }
+            Step::RunUntil { condition, within } => self.run_until(condition, *within),
+            Step::Slow { from, to, way, latency, jitter } => {
+                self.between(*from, *to, *way, |nodes, from, to| {
+                    nodes.slow(from, to, *latency, *jitter)
+                })
+            }
+            Step::Roll { .. } => refused("a real node draws its own random numbers"),
+            Step::Clock { .. } => refused("processes on one machine share its clock"),
+            Step::Workload { .. } | Step::WorkloadOff => {
+                refused("there is no workload on a real cluster: send commands yourself")
+            }
+        }
+    }
+
+    fn command(&mut self, name: &ClientName, args: &[Bytes]) -> Verdict {
+        self.make_client(name)?;
+        self.clients.ask_and_wait(name, args, &self.names);
+        Ok(())
+    }
+
+    /// Creates the implicit client of a prompt on first use. Fails for an undeclared named client.
+    fn make_client(&mut self, name: &ClientName) -> Verdict {
+        if self.clients.has(name) {
+            return Ok(());
+        }
+        match name {
+            ClientName::Cli => {
+                let lowest = self.nodes.ports().into_iter().min();
+                let via = lowest.ok_or_else(|| Trouble::new("there is no node: add one first"))?;
+                self.add_client(ClientName::Cli, ClientKind::Follow, via)
+            }
+            ClientName::Node(port) => self.add_client(name.clone(), ClientKind::Plain, *port),
+            ClientName::Named(client) => {
+                let client = client.as_str();
+                let hint =
+                    format!("there is no client {client}: `$ client {client} plain via 7000`");
+                Err(Trouble::new(hint))
+            }
+        }
+    }
+
+    fn add_client(&mut self, name: ClientName, kind: ClientKind, via: Port) -> Verdict {
+        if self.nodes.standing(via).is_none() {
+            return Err(Trouble::new(format!("there is no node {via}")));
+        }
+        if self.clients.has(&name) {
+            let name = prompt_name(&name);
+            let hint = format!("there is a client {name} already: give this one another name");
+            return Err(Trouble::new(hint));
+        }
+        self.clients.add(name, kind, endpoint(via));
+        Ok(())
+    }
+
+    fn restart(&mut self, port: Port, data: Data) -> Verdict {
+        self.nodes.restart(port, data)?;
+        let mut trace = Trace::new(Level::Off);
+        self.namesakes.begin(&Step::Kill(port), &mut trace);
+        self.namesakes.begin(&Step::Restart { node: port, data }, &mut trace);
+        self.get_to_know(port)
+    }
+
+    fn add_node(&mut self, port: Port) -> Verdict {
+        self.nodes.add(port)?;
+        self.namesakes.begin(&Step::AddNode(port), &mut Trace::new(Level::Off));
+        self.get_to_know(port)
+    }
+
+    /// Queries a node's address and ID, and registers their script equivalents.
+    fn get_to_know(&mut self, port: Port) -> Verdict {
+        let silent = || Trouble::new(format!("{port} does not report its id"));
+        let place = self.nodes.place(port).ok_or_else(silent)?;
+        let door = self.nodes.door(port).ok_or_else(silent)?;
+        self.names.add_node(port, *place.ip(), door);
+        let family = match self.setup().sentinel_ports().contains(&port.number()) {
+            true => "SENTINEL",
+            false if self.setup().config.cluster_enabled.is_on() => "CLUSTER",
+            false => return Ok(()),
+        };
+        let id = self.ask_text(port, &[family, "MYID"]).ok_or_else(silent)?;
+        let id = NodeId::parse(id.as_bytes()).ok_or_else(silent)?;
+        self.ids.insert(port, id);
+        if let Some(namesake) = self.namesakes.node(port) {
+            self.names.add_id(id, namesake.id());
+        }
+        Ok(())
+    }
+
+    /// Applies `act` to the link between two nodes, in one or both directions. Fails for `outside`.
+    fn between(
+        &mut self,
+        from: Party,
+        to: Party,
+        way: Way,
+        act: impl Fn(&mut dyn Nodes, Port, Port) -> Verdict,
+    ) -> Verdict {
+        match (from, to) {
+            (Party::Node(from), Party::Node(to)) => self.each_way(from, to, way, act),
+            (Party::Outside, _) | (_, Party::Outside) => {
+                refused("`outside` works only in the simulator: name two nodes")
+            }
+        }
+    }
+
+    fn each_way(
+        &mut self,
+        from: Port,
+        to: Port,
+        way: Way,
+        act: impl Fn(&mut dyn Nodes, Port, Port) -> Verdict,
+    ) -> Verdict {
+        if from == to {
+            return refused("a node has no path to itself: name two nodes");
+        }
+        act(&mut *self.nodes, from, to)?;
+        match way {
+            Way::OneWay => Ok(()),
+            Way::BothWays => act(&mut *self.nodes, to, from),
+        }
+    }
+
+    fn partition(&mut self, groups: &[Vec<Port>]) -> Verdict {
+        let group_of = |port: Port| groups.iter().position(|group| group.contains(&port));
+        let ports = self.nodes.ports();
+        for &from in &ports {
+            for &to in &ports {
+                if group_of(from) != group_of(to) {
+                    self.nodes.cut(from, to)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Drops bus messages of one type. If the target cannot filter by sender, falls back to the
+    /// receiver's packet filter when the sender is its only peer.
+    fn drop_messages(&mut self, kind: MessageKind, from: Port, to: Port, way: Way) -> Verdict {
+        let dropped =
+            self.each_way(from, to, way, |nodes, from, to| nodes.drop_kind(kind, from, to));
+        let Err(trouble) = dropped else { return Ok(()) };
+        let is_alone = !self.nodes.ports().iter().any(|&port| port != to && port != from);
+        let Some(number) = packet_type(kind).filter(|_| is_alone && from != to) else {
+            return Err(trouble);
+        };
+        self.filter(to, i32::from(number))?;
+        match way {
+            Way::OneWay => Ok(()),
+            Way::BothWays => self.filter(from, i32::from(number)),
+        }
+    }
+
+    fn drop_none(&mut self) -> Verdict {
+        self.nodes.drop_none()?;
+        self.nodes.ports().into_iter().try_for_each(|port| self.filter(port, -1))
+    }
+
+    /// Makes a node drop incoming bus messages of type `number`
+    /// (`DEBUG DROP-CLUSTER-PACKET-FILTER`); -1 clears the filter.
+    pub fn filter(&mut self, node: Port, number: i32) -> Verdict {
+        let number = number.to_string();
+        self.order(node, &["DEBUG", "DROP-CLUSTER-PACKET-FILTER", &number])
+    }
+
+    fn configure(&mut self, node: Port, name: &str, value: &[u8]) -> Verdict {
+        self.order(node, &["CONFIG", "SET", name, &String::from_utf8_lossy(value)])
+    }
+
+    fn order(&mut self, node: Port, words: &[&str]) -> Verdict {
+        match self.ask_node(node, words) {
+            Some(Reply::Error(error)) => Err(Trouble::new(error)),
+            Some(_) => Ok(()),
+            None => Err(Trouble::new(format!("{node} does not answer"))),
+        }
+    }
+
+    /// Waits for the given duration while processing client I/O.
+    pub fn let_pass(&mut self, span: Span) {
+        self.clients.live_for(Duration::from_micros(span.micros()), &self.names);
+    }
+
+    fn run_until(&mut self, condition: &Condition, within: Span) -> Verdict {
+        condition::wait_for(self, condition, within, |cluster, until| {
+            cluster.clients.live_a_little(until, &cluster.names);
+        })
+    }
+}
+
+fn refused(why: &str) -> Verdict {
+    Err(Trouble::new(why))
+}
+
+/// Returns a node's address in the script's terms: `127.0.0.1:port`.
+fn endpoint(port: Port) -> SocketAddrV4 {
+    SocketAddrV4::new(Ipv4Addr::LOCALHOST, port.number())
+}
+
+/// Returns a client's name as it appears before the `>` of its prompt.
+fn prompt_name(name: &ClientName) -> String {
+    match name {
+        ClientName::Cli => String::new(),
+        ClientName::Node(port) => port.to_string(),
+        ClientName::Named(name) => name.as_str().to_owned(),
+    }
+}

@@ -1,0 +1,103 @@
+//! Differential testing: runs a lesson on a real cluster and on simulated ones, and reports the
+//! differences.
+//!
+//! A teaching simulator must not show behaviour that real Redis lacks. One runner executes the
+//! lesson once on a real cluster and with many seeds on simulated ones. After each line, it records
+//! all state that can be read without side effects. Anything the real cluster shows that no
+//! simulated run does is a [`Difference`], tagged with the fidelity rule it probably concerns.
+//!
+//! - [`Stage`] is the interface to a real cluster. Both sides run a lesson into a [`Recording`], at
+//!   the speed set by [`Pace`].
+//! - Replies, log lines and node views are recorded; [`masked`] and [`kind_of`] remove what differs
+//!   between runs.
+//! - [`differences`] aligns the recordings, checks numeric bounds and assigns a [`Rule`].
+//! - [`Report`] holds the result, in human- and machine-readable form.
+
+mod bounds;
+mod difference;
+mod log_lines;
+mod masks;
+mod pace;
+mod recording;
+mod report;
+mod rules;
+mod simulated;
+mod snapshot;
+mod step_output;
+mod target;
+
+use std::sync::Arc;
+
+use hashslot_core::lesson::Lesson;
+use hashslot_core::node::Profile;
+use hashslot_core::sim::step::Line;
+use hashslot_core::sim::{Setup, World};
+
+pub use difference::{Difference, Kind, differences};
+pub use log_lines::kind_of;
+pub use masks::{masked, nodes};
+pub use pace::Pace;
+pub use recording::{Recording, Stopped, Taken, lines_of};
+pub use report::{Against, NotDone, Outcome, Paint, Report, page};
+pub use rules::{Rule, all as all_rules};
+pub use step_output::{Said, call_of, simulate};
+pub use target::{Stage, real as play_on};
+
+use crate::real::stop;
+use simulated::Gait;
+
+/// The number of seeds with which a lesson is simulated.
+pub const SEEDS: u64 = 24;
+
+/// The inputs of a comparison.
+pub struct Plan<'a> {
+    pub lesson: &'a Arc<Lesson>,
+    pub pace: Pace,
+    /// A description of the real target, for the report.
+    pub against: Against,
+    /// The command that repeats the comparison.
+    pub again: String,
+    /// Parts of node views to exclude from the comparison, because they depend on outside
+    /// influences.
+    pub leaves_out: &'a [&'a str],
+    /// The setup of the simulated clusters. Its own seed yields the lesson's node IDs.
+    pub setup: Setup,
+    /// Builds a simulated cluster from a setup; `None` if the cluster does not form.
+    pub form: &'a (dyn Fn(Setup) -> Option<World> + Sync),
+}
+
+/// The recordings of a lesson on simulated clusters, to be compared with a real one.
+pub struct Simulated {
+    recordings: Vec<Recording>,
+    profile: Profile,
+}
+
+/// Runs a lesson on simulated clusters, each with its own seed and timing.
+pub fn simulate_all(plan: &Plan) -> Result<Simulated, Stopped> {
+    let namesakes = (plan.form)(plan.setup.clone()).ok_or(Stopped)?;
+    let gaits = (0..SEEDS).map(|index| Gait::of(index, SEEDS));
+    let worlds = gaits.filter_map(|gait| Some((gait, (plan.form)(gait.setup(&plan.setup))?)));
+    let play = |(gait, world)| {
+        let worlds = (world, namesakes.clone());
+        simulated::simulated(plan.lesson, plan.pace, worlds, gait, stop::is_wanted)
+    };
+    let recordings = worlds.map(play).collect::<Result<_, _>>()?;
+    Ok(Simulated { recordings, profile: plan.setup.profile })
+}
+
+/// Runs a lesson on a real target and compares it with the simulated runs. `tell` is called before
+/// each line.
+pub fn compare(
+    plan: Plan,
+    simulated: &Simulated,
+    target: &mut impl Stage,
+    tell: impl FnMut(usize, &Line),
+) -> Result<Report, Stopped> {
+    let real = play_on(target, plan.lesson, plan.pace, tell)?;
+    Ok(report(plan, &real, simulated))
+}
+
+/// Compares an existing real recording with the simulated runs.
+pub fn report(plan: Plan, real: &Recording, simulated: &Simulated) -> Report {
+    Report::of(plan, real, &simulated.recordings, &simulated.profile)
+}

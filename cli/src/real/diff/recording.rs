@@ -1,0 +1,120 @@
+//! The step-by-step record of a lesson's run on one real or simulated cluster.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use hashslot_core::base::Span;
+use hashslot_core::lesson::{Finding, Lesson, Mode, Observation, Runner, RunnerAsk, Target};
+use hashslot_core::sim::step::{Line, Port, Step};
+
+use super::pace::Pace;
+use super::snapshot::Look;
+
+/// How long both sides keep running after the last step, before the final snapshot.
+pub(super) const END: Span = Span::from_secs(1);
+
+/// The record of a lesson's run on one real or simulated cluster.
+#[derive(Clone, Debug, Default)]
+pub struct Recording {
+    pub steps: Vec<Taken>,
+    /// Deviations from the lesson's expected output.
+    pub findings: Vec<Finding>,
+}
+
+/// An executed step and its result.
+#[derive(Clone, Debug)]
+pub struct Taken {
+    /// The step's one-based line in the lesson file; 0 for the final wait.
+    pub line: usize,
+    /// The step as executed, scaled to the pace of the run.
+    pub action: Line,
+    pub came: Came,
+}
+
+/// The observed result of a step.
+#[derive(Clone, Debug, Default)]
+pub struct Came {
+    /// The masked replies. On a simulated cluster, followed by the replies if the step had run
+    /// slightly later.
+    pub said: Vec<Vec<String>>,
+    /// The step's output in human-readable form.
+    pub printed: Vec<String>,
+    /// The node views at the end of the step. On a simulated cluster, followed by slightly later
+    /// ones.
+    pub looks: Vec<Look>,
+    /// The log lines collected, if the step let time pass.
+    pub logged: Vec<Logged>,
+    /// Whether the target's logs are readable.
+    pub has_logs: bool,
+    pub took: Span,
+    /// The reason, if the target could not execute the step.
+    pub not_done: Option<String>,
+}
+
+/// A line of a node's log.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Logged {
+    pub node: Port,
+    pub kind: String,
+    /// The text of the line, with addresses and IDs translated to those of the lesson.
+    pub text: String,
+    /// Milliseconds since the first log line of this step.
+    pub at_ms: i64,
+}
+
+impl Taken {
+    /// Whether the step is a `run` or `run until`.
+    pub fn lets_time_pass(&self) -> bool {
+        lets_time_pass(&self.action)
+    }
+
+    /// Returns the distinct normalized log lines of this step.
+    pub fn kinds(&self) -> BTreeSet<&str> {
+        self.came.logged.iter().map(|logged| &logged.kind[..]).collect()
+    }
+}
+
+pub fn lets_time_pass(action: &Line) -> bool {
+    matches!(action, Line::Step(Step::Run(_) | Step::RunUntil { .. }))
+}
+
+/// The error returned when a run is interrupted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Stopped;
+
+/// Runs a lesson by calling `perform` for each line. All sides use the same runner and get the same
+/// lines; rewinding is not supported on any.
+pub fn record(
+    lesson: &Arc<Lesson>,
+    pace: Pace,
+    mut perform: impl FnMut(usize, &Line) -> Result<Came, Stopped>,
+) -> Result<Recording, Stopped> {
+    let mut runner = Runner::new(Arc::clone(lesson), Mode::Test, Target::Live);
+    let mut steps = Vec::new();
+    loop {
+        let observation = match runner.next() {
+            RunnerAsk::Done => break,
+            RunnerAsk::Perform { line, action } => {
+                let action = pace.line(&action);
+                let came = perform(line, &action)?;
+                let printed = came.printed.clone();
+                steps.push(Taken { line, action, came });
+                Observation::Printed(printed)
+            }
+            RunnerAsk::Mark | RunnerAsk::Fork { .. } => Observation::Impossible,
+            _ => Observation::Seen,
+        };
+        runner.answer(observation).expect("it is what was asked, and a test waits for nobody");
+    }
+    let action = Line::Step(Step::Run(END));
+    let came = perform(0, &action)?;
+    steps.push(Taken { line: 0, action, came });
+    Ok(Recording { steps, findings: runner.findings().to_vec() })
+}
+
+/// Returns the lines that a target would execute for a lesson, with their line numbers.
+pub fn lines_of(lesson: &Arc<Lesson>, pace: Pace) -> Vec<(usize, Line)> {
+    let nothing = |_: usize, _: &Line| Ok(Came::default());
+    let recording = record(lesson, pace, nothing).unwrap_or_default();
+    recording.steps.into_iter().map(|taken| (taken.line, taken.action)).collect()
+}

@@ -1,0 +1,110 @@
+//! The output of a step: what its clients observed, or why it was refused.
+
+use bytes::{Bytes, BytesMut};
+use hashslot_core::sim::client::{ClientNote, Failure};
+use hashslot_core::sim::event::EventKind;
+use hashslot_core::sim::step::{ClientName, Step};
+use hashslot_core::sim::{Trace, World};
+use hashslot_core::store::{Protocol, Reply, encode_reply};
+
+use super::masks::masked;
+
+/// One piece of a step's output: a client event, or a refusal.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Said {
+    Answered {
+        client: ClientName,
+        reply: Reply,
+    },
+    /// An unsolicited push message.
+    Heard {
+        client: ClientName,
+        news: Reply,
+    },
+    Redirected {
+        client: ClientName,
+        to: String,
+    },
+    Waiting {
+        client: ClientName,
+    },
+    Failed {
+        client: ClientName,
+        how: Failure,
+    },
+    Refused(String),
+}
+
+impl Said {
+    /// Converts a client event. Returns `None` for events that are not compared.
+    pub fn of(client: ClientName, note: &ClientNote) -> Option<Said> {
+        match note {
+            ClientNote::Answered { reply, .. } => {
+                Some(Said::Answered { client, reply: reply.clone() })
+            }
+            ClientNote::Pushed { news, .. } => Some(Said::Heard { client, news: news.clone() }),
+            ClientNote::Redirected { to, .. } => {
+                Some(Said::Redirected { client, to: to.to_string() })
+            }
+            ClientNote::Waiting { .. } => Some(Said::Waiting { client }),
+            ClientNote::Failed { how, .. } => Some(Said::Failed { client, how: *how }),
+            _ => None,
+        }
+    }
+
+    /// Formats the output as one line. A reply is masked and shown as escaped RESP3.
+    pub fn shown(self, call: &[Bytes]) -> String {
+        match self {
+            Said::Answered { client, reply } => {
+                format!("{}< {}", called(&client), on_the_wire(&masked(call, reply)))
+            }
+            Said::Heard { client, news } => {
+                format!("{} receives {}", called(&client), on_the_wire(&news))
+            }
+            Said::Redirected { client, to } => format!("{} goes to {to}", called(&client)),
+            Said::Waiting { client } => format!("{} waits", called(&client)),
+            Said::Failed { client, how } => format!("{} fails: {how:?}", called(&client)),
+            Said::Refused(_) => "(refused)".to_owned(),
+        }
+    }
+}
+
+fn on_the_wire(reply: &Reply) -> String {
+    let mut bytes = BytesMut::new();
+    encode_reply(reply, Protocol::Resp3, &mut bytes);
+    bytes.escape_ascii().to_string()
+}
+
+fn called(client: &ClientName) -> String {
+    match client {
+        ClientName::Cli => String::new(),
+        ClientName::Node(port) => port.to_string(),
+        ClientName::Named(name) => name.as_str().to_owned(),
+    }
+}
+
+/// Returns the arguments of the command that a step sends; empty for other steps.
+pub fn call_of(step: &Step) -> &[Bytes] {
+    match step {
+        Step::Command { args, .. } => args,
+        _ => &[],
+    }
+}
+
+/// Applies a step to a simulated cluster and returns its output.
+pub fn simulate(world: &mut World, trace: &mut Trace, step: &Step) -> Vec<Said> {
+    let from = trace.len();
+    world.apply(step, trace);
+    let mut said = Vec::new();
+    for event in trace.from(from) {
+        match &event.kind {
+            EventKind::Refused(hint) => said.push(Said::Refused(hint.to_string())),
+            EventKind::Client(note) => {
+                let owner = world.clients().iter().find(|(_, actor)| *actor == event.id.owner);
+                said.extend(owner.and_then(|(name, _)| Said::of(name.clone(), note)));
+            }
+            _ => {}
+        }
+    }
+    said
+}

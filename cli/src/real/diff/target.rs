@@ -1,0 +1,139 @@
+//! The real side of a comparison: runs a lesson on a real cluster.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Instant;
+
+use hashslot_core::base::Span;
+use hashslot_core::lesson::{Lesson, Version};
+use hashslot_core::sim::step::{ClientName, Line, Port, Step};
+use hashslot_core::store::Reply;
+
+use super::log_lines::kind_of;
+use super::pace::Pace;
+use super::recording::{Came, Logged, Recording, Stopped, lets_time_pass, record};
+use super::simulated::since_the_first;
+use super::snapshot::look;
+use super::step_output::{Said, call_of};
+use crate::real::{Cluster, LogLine, Noted, Stamp, Trouble, stop};
+
+/// The operations that a comparison needs from a real cluster. Ports, addresses and IDs are those
+/// of the lesson.
+pub trait Stage {
+    /// Returns the lesson ports of all nodes.
+    fn ports(&self) -> Vec<Port>;
+    /// Executes a step. Returns the client events, and an error if the step could not be executed.
+    fn apply(&mut self, step: &Step) -> (Vec<Noted>, Result<(), Trouble>);
+    /// Sends a command outside the lesson's clients. Returns `None` if the node is down or busy.
+    fn ask(&mut self, node: Port, words: &[&str]) -> Option<Reply>;
+    /// Returns a node's log, or `None` if this target cannot read it.
+    fn log(&self, node: Port) -> Option<Vec<LogLine>>;
+}
+
+impl Stage for Cluster {
+    fn ports(&self) -> Vec<Port> {
+        self.nodes().ports()
+    }
+
+    fn apply(&mut self, step: &Step) -> (Vec<Noted>, Result<(), Trouble>) {
+        Cluster::apply(self, step)
+    }
+
+    fn ask(&mut self, node: Port, words: &[&str]) -> Option<Reply> {
+        let reply = self.glance(node, words)?;
+        Some(self.names().reply_to_script(reply))
+    }
+
+    fn log(&self, node: Port) -> Option<Vec<LogLine>> {
+        let in_script = |mut line: LogLine| {
+            line.text = self.names().text_to_script(line.text.as_bytes()).into_owned();
+            line
+        };
+        Some(self.nodes().log(node).into_iter().map(in_script).collect())
+    }
+}
+
+/// Runs a lesson on a real target. `tell` is called before each line.
+pub fn real(
+    target: &mut impl Stage,
+    lesson: &Arc<Lesson>,
+    pace: Pace,
+    mut tell: impl FnMut(usize, &Line),
+) -> Result<Recording, Stopped> {
+    // The simulated nodes use the log messages of Redis 7.0.
+    let reads_logs = lesson.front.version == Version::default();
+    let mut side = Side { seen: BTreeMap::new(), reads_logs, target };
+    side.skip_logs();
+    record(lesson, pace, |line, action| {
+        tell(line, action);
+        let came = side.perform(action);
+        if stop::is_wanted() { Err(Stopped) } else { Ok(came) }
+    })
+}
+
+struct Side<'a, T> {
+    target: &'a mut T,
+    /// The number of lines already consumed from each node's log.
+    seen: BTreeMap<Port, usize>,
+    reads_logs: bool,
+}
+
+impl<T: Stage> Side<'_, T> {
+    fn perform(&mut self, action: &Line) -> Came {
+        let Line::Step(step) = action else { return Came::default() };
+        let begun = Instant::now();
+        let (noted, verdict) = self.target.apply(step);
+        let took = Span::from_micros(begun.elapsed().as_micros() as u64);
+        let mut came = Came { took, ..Came::default() };
+        let mut said = Vec::new();
+        for Noted { client, kind, note } in noted {
+            came.printed.extend(note.lines(&prompt_name(&client), kind));
+            said.extend(Said::of(client, &note).map(|one| one.shown(call_of(step))));
+        }
+        if let Err(trouble) = verdict {
+            came.printed.push(format!("(refused) {trouble}"));
+            said.push(Said::Refused(trouble.to_string()).shown(&[]));
+            let is_in_vain = matches!(step, Step::RunUntil { .. });
+            came.not_done = (!is_in_vain).then(|| trouble.to_string());
+        }
+        came.said.push(said);
+        let (ports, target) = (self.target.ports(), &mut *self.target);
+        came.looks.push(look(&ports, |port, words| target.ask(port, words)));
+        if self.reads_logs && lets_time_pass(action) {
+            let logged = self.new_lines();
+            came.has_logs = logged.is_some();
+            came.logged = logged.unwrap_or_default();
+        }
+        came
+    }
+
+    /// Skips the log lines written before the lesson began.
+    fn skip_logs(&mut self) {
+        for port in self.target.ports() {
+            self.seen.insert(port, self.target.log(port).map_or(0, |log| log.len()));
+        }
+    }
+
+    /// Returns the log lines written since the last call, or `None` if logs are not readable.
+    fn new_lines(&mut self) -> Option<Vec<Logged>> {
+        let mut lines: Vec<(Stamp, Logged)> = Vec::new();
+        for node in self.target.ports() {
+            let log = self.target.log(node)?;
+            let seen = self.seen.insert(node, log.len()).unwrap_or(0);
+            for line in log.into_iter().skip(seen) {
+                let Some(kind) = kind_of(&line.text) else { continue };
+                lines.push((line.stamp, Logged { node, kind, text: line.text, at_ms: 0 }));
+            }
+        }
+        Some(since_the_first(lines))
+    }
+}
+
+/// Returns a client's name as it appears before the `>` of its prompt.
+fn prompt_name(name: &ClientName) -> String {
+    match name {
+        ClientName::Cli => String::new(),
+        ClientName::Node(port) => port.to_string(),
+        ClientName::Named(name) => name.as_str().to_owned(),
+    }
+}

@@ -1,0 +1,199 @@
+//! A blocking client for the Docker daemon.
+//!
+//! The Docker library is async and the rest of the adapter is not, so each call blocks on a
+//! single-threaded runtime.
+
+use std::env;
+use std::future::Future;
+use std::net::{Ipv4Addr, SocketAddr, ToSocketAddrs};
+use std::sync::Arc;
+use std::time::Duration;
+
+use bollard::errors::Error;
+use bollard::models::SystemInfo;
+use bytes::Bytes;
+use tokio::runtime::{Builder, Runtime};
+use tokio::task::JoinSet;
+
+use super::{host, image};
+use crate::real::Trouble;
+
+/// The timeout for every Docker API request except pulling an image.
+const PATIENCE: Duration = Duration::from_secs(60);
+/// The environment variable with the Docker daemon's address.
+const VARIABLE: &str = "DOCKER_HOST";
+
+/// A connection to a Docker daemon, and the image to run nodes from.
+#[derive(Clone)]
+pub struct Docker {
+    api: bollard::Docker,
+    runtime: Arc<Runtime>,
+    image: String,
+    reach: Reach,
+    /// Whether the daemon has an init binary to reap orphaned processes.
+    init: Init,
+}
+
+/// How this machine reaches the containers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reach {
+    /// Directly by container IP: the bridge network is on this machine.
+    Bridge,
+    /// Through ports that the daemon publishes on this address.
+    Published(Ipv4Addr),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Init {
+    There,
+    Missing,
+}
+
+impl std::fmt::Debug for Docker {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "Docker({}, {:?})", self.image, self.reach)
+    }
+}
+
+impl Docker {
+    /// Connects to the daemon that the `docker` command would use, and pulls `image` if it is
+    /// missing.
+    pub fn find(image: &str) -> Result<Docker, Trouble> {
+        let docker = Docker::connect(image)?;
+        docker.run(image::ensure(&docker.api, image))?;
+        Ok(docker)
+    }
+
+    /// Connects to the daemon that the `docker` command would use, without checking for `image`.
+    pub fn connect(image: &str) -> Result<Docker, Trouble> {
+        Docker::at(&host::find(|name| env::var(name).ok())?, image)
+    }
+
+    /// Connects to the Docker daemon at `host`.
+    pub fn at(host: &str, image: &str) -> Result<Docker, Trouble> {
+        let runtime = Builder::new_current_thread().enable_all().build();
+        let runtime = runtime.map_err(|error| Trouble::new(format!("no runtime: {error}")))?;
+        let reached = runtime.block_on(async {
+            let api = bollard::Docker::connect_with_host(host)?.with_timeout(PATIENCE);
+            let api = api.negotiate_version().await?;
+            let info = api.info().await?;
+            Ok((api, info))
+        });
+        let (api, info) = reached.map_err(|error: Error| unreachable(host, &error))?;
+        let init = match info.init_binary.as_deref() {
+            Some("") | None => Init::Missing,
+            Some(_) => Init::There,
+        };
+        let reach = reach_of(host, &info);
+        Ok(Docker { api, runtime: Arc::new(runtime), image: image.to_owned(), reach, init })
+    }
+
+    /// Overrides how containers are reached.
+    pub fn reached_by(mut self, reach: Reach) -> Docker {
+        self.reach = reach;
+        self
+    }
+
+    /// Whether the daemon has the image locally.
+    pub fn has_image(&self) -> Result<bool, Trouble> {
+        self.run(image::is_there(&self.api, &self.image))
+    }
+
+    /// Creates the image from a tar archive of its file system.
+    pub fn import(&self, files: Bytes) -> Result<(), Trouble> {
+        self.run(image::import(&self.api, &self.image, files))
+    }
+
+    pub fn image(&self) -> &str {
+        &self.image
+    }
+
+    pub fn reach(&self) -> Reach {
+        self.reach
+    }
+
+    /// Whether containers can run an init process as PID 1.
+    pub(super) fn has_init(&self) -> bool {
+        self.init == Init::There
+    }
+
+    pub(super) fn api(&self) -> &bollard::Docker {
+        &self.api
+    }
+
+    /// Spawns a task on this client's runtime and adds it to `tasks`.
+    pub(super) fn spawn<T: Send + 'static>(
+        &self,
+        tasks: &mut JoinSet<T>,
+        task: impl Future<Output = T> + Send + 'static,
+    ) {
+        tasks.spawn_on(task, self.runtime.handle());
+    }
+
+    /// Blocks on a future using this client's runtime.
+    pub(super) fn run<T>(&self, asked: impl Future<Output = T>) -> T {
+        self.runtime.block_on(asked)
+    }
+}
+
+/// Chooses how to reach containers. Their own IPs are unreachable if the daemon is remote, rootless
+/// or in a virtual machine.
+fn reach_of(host: &str, info: &SystemInfo) -> Reach {
+    let elsewhere = host.strip_prefix("tcp://").or_else(|| host.strip_prefix("http://"));
+    if let Some(address) = elsewhere {
+        let found = address.trim_end_matches('/').to_socket_addrs();
+        let ip = found.ok().into_iter().flatten().find_map(|found| match found {
+            SocketAddr::V4(found) => Some(*found.ip()),
+            SocketAddr::V6(_) => None,
+        });
+        return Reach::Published(ip.unwrap_or(Ipv4Addr::LOCALHOST));
+    }
+    let is_virtual = info.operating_system.as_deref() == Some("Docker Desktop");
+    let options = info.security_options.as_deref().unwrap_or_default();
+    let is_rootless = options.iter().any(|option| option.contains("rootless"));
+    match cfg!(target_os = "linux") && !is_virtual && !is_rootless {
+        true => Reach::Bridge,
+        false => Reach::Published(Ipv4Addr::LOCALHOST),
+    }
+}
+
+/// Builds the error for an unreachable daemon, with a remedy.
+fn unreachable(host: &str, error: &Error) -> Trouble {
+    let path = host.strip_prefix("unix://").unwrap_or(host);
+    let denied = || std::os::unix::net::UnixStream::connect(path).err();
+    let is_denied =
+        denied().is_some_and(|error| error.kind() == std::io::ErrorKind::PermissionDenied);
+    Trouble::new(match error {
+        Error::UnsupportedURISchemeError { .. } => format!(
+            "hashslot cannot use the Docker address {host}: set {VARIABLE} to an \
+             address with unix:// or tcp://; for an engine behind ssh, forward its socket with \
+             `ssh -L`"
+        ),
+        _ if is_denied => format!(
+            "the Docker socket {path} refuses access: run this as root, or add yourself \
+             to its group (sudo usermod -aG docker \"$USER\") and log in again"
+        ),
+        _ => format!(
+            "no Docker engine answers at {host} ({error}): start it (on Debian: sudo apt-get \
+             install docker.io; sudo systemctl start docker), set {VARIABLE} to where it listens, \
+             or use the target `processes`, which needs none"
+        ),
+    })
+}
+
+/// The error message of the Docker daemon.
+pub(super) fn said(error: &Error) -> String {
+    match error {
+        Error::DockerResponseServerError { message, .. } => message.trim().to_owned(),
+        Error::RequestTimeoutError => "it did not answer in time".to_owned(),
+        other => other.to_string(),
+    }
+}
+
+/// The HTTP status code of a daemon error, if it has one.
+pub(super) fn status(error: &Error) -> Option<u16> {
+    match error {
+        Error::DockerResponseServerError { status_code, .. } => Some(*status_code),
+        _ => None,
+    }
+}

@@ -1,0 +1,262 @@
+//! The two containers of a node: one holds the address, the other runs redis-server.
+//!
+//! The holder also runs redis-server, the only program that the image is known to have. It listens
+//! only on a Unix socket in its own file system.
+
+use std::collections::HashMap;
+use std::net::{Ipv4Addr, SocketAddrV4};
+use std::time::Duration;
+
+use bollard::Docker;
+use bollard::models::{
+    ContainerCreateBody, EndpointIpamConfig, EndpointSettings, HostConfig, NetworkConnectRequest,
+    NetworkDisconnectRequest, NetworkingConfig, PortBinding,
+};
+use bollard::query_parameters::{
+    CreateContainerOptionsBuilder, InspectContainerOptions, RemoveContainerOptionsBuilder,
+};
+use bytes::Bytes;
+use hashslot_core::sim::step::Port;
+
+use super::archive::{self, FOLDER};
+use super::engine::{Docker as Engine, Reach, said, status};
+use super::network::Network;
+use crate::real::server_binary::version_in;
+use crate::real::{Trouble, owner};
+
+const SERVER: &str = "redis-server";
+/// The timeout for `redis-server --version`.
+const PATIENCE: Duration = Duration::from_secs(10);
+pub const SETTINGS: &str = "redis.conf";
+
+/// The configuration file and command-line flags of a server.
+pub struct Start {
+    /// A tar archive that contains redis.conf.
+    pub files: Bytes,
+    pub flags: &'static [&'static str],
+}
+
+/// Creates the containers of one cluster's nodes.
+#[derive(Clone)]
+pub struct Yard {
+    pub api: Docker,
+    pub network: Network,
+    pub run: String,
+    image: String,
+    reach: Reach,
+    init: bool,
+}
+
+/// The two containers of a node: the address holder and the server.
+#[derive(Clone, Debug)]
+pub struct Pair {
+    pub port: Port,
+    pub ip: Ipv4Addr,
+    /// The address at which this machine reaches the node.
+    pub door: SocketAddrV4,
+    pub holder: String,
+    pub node: String,
+}
+
+impl Yard {
+    pub fn new(engine: &Engine, network: Network, run: String) -> Yard {
+        Yard {
+            api: engine.api().clone(),
+            network,
+            run,
+            image: engine.image().to_owned(),
+            reach: engine.reach(),
+            init: engine.has_init(),
+        }
+    }
+
+    /// Runs `redis-server --version` in a temporary container. Returns `None` if it prints no
+    /// version.
+    pub async fn version(&self) -> Result<Option<String>, Trouble> {
+        let body = ContainerCreateBody { cmd: Some(vec!["--version".to_owned()]), ..self.body() };
+        let asked = self.create(&format!("redis-version-{}", self.run), body).await?;
+        self.start(&asked).await?;
+        let said = tokio::time::timeout(PATIENCE, archive::log_to_the_end(&self.api, &asked)).await;
+        let options = RemoveContainerOptionsBuilder::default().force(true).v(true).build();
+        // If this fails, the container is removed with the run.
+        let _ = self.api.remove_container(&asked, Some(options)).await;
+        Ok(said.ok().and_then(|said| version_in(&said)))
+    }
+
+    /// Creates and starts both containers of a node.
+    pub async fn raise(self, port: Port, ip: Ipv4Addr, start: Start) -> Result<Pair, Trouble> {
+        let holder = self.create(&format!("redis-{port}-address"), self.holder(port, ip)).await?;
+        self.start(&holder).await?;
+        let door = match self.door(&holder, port, ip).await {
+            Ok(door) => door,
+            Err(trouble) => return Err(self.reason(&holder, trouble).await),
+        };
+        let started = async {
+            let node = self.make_node(port, &holder, start).await?;
+            self.start(&node).await?;
+            Ok(node)
+        };
+        match started.await {
+            Ok(node) => Ok(Pair { port, ip, door, holder, node }),
+            Err(trouble) => Err(self.reason(&holder, trouble).await),
+        }
+    }
+
+    /// Creates a node's server container in the network of `holder`, and uploads its configuration.
+    pub async fn make_node(
+        &self,
+        port: Port,
+        holder: &str,
+        start: Start,
+    ) -> Result<String, Trouble> {
+        let node = self.create(&format!("redis-{port}"), self.node(holder, start.flags)).await?;
+        archive::hand_in(&self.api, &node, start.files).await?;
+        Ok(node)
+    }
+
+    pub async fn start(&self, container: &str) -> Result<(), Trouble> {
+        let started = self.api.start_container(container, None).await;
+        started.map_err(|error| {
+            let (why, image) = (said(&error), &self.image);
+            Trouble::new(match why.contains("executable file") || why.contains("no such file") {
+                true => no_server(image, &why),
+                false => format!(
+                    "a container of {image} does not start: {why}; for the reason, look at \
+                     `docker events` and the engine's log"
+                ),
+            })
+        })
+    }
+
+    /// Refines a startup error: if the holder has exited, taking its network with it, its last log
+    /// line is the real cause.
+    async fn reason(&self, holder: &str, trouble: Trouble) -> Trouble {
+        let seen = self.api.inspect_container(holder, None::<InspectContainerOptions>).await;
+        let Some(state) = seen.ok().and_then(|seen| seen.state) else { return trouble };
+        if state.running == Some(true) {
+            return trouble;
+        }
+        let log = archive::log(&self.api, holder).await;
+        match log.trim_end().lines().last() {
+            Some(last) => Trouble::new(no_server(&self.image, last)),
+            // No log: the server never ran, or the container is being removed.
+            None => trouble,
+        }
+    }
+
+    /// Disconnects the holder from the network, which isolates the node in both directions.
+    pub async fn unplug(&self, holder: &str) -> Result<(), Trouble> {
+        let request = NetworkDisconnectRequest { container: holder.to_owned(), force: Some(true) };
+        let done = self.api.disconnect_network(&self.network.name, request).await;
+        done.map_err(|error| Trouble::new(format!("cannot disconnect it: {}", said(&error))))
+    }
+
+    /// Reconnects the holder to the network at address `ip`.
+    pub async fn plug_in(&self, holder: &str, ip: Ipv4Addr) -> Result<(), Trouble> {
+        let request = NetworkConnectRequest {
+            container: holder.to_owned(),
+            endpoint_config: Some(endpoint(ip)),
+        };
+        let done = self.api.connect_network(&self.network.name, request).await;
+        done.map_err(|error| Trouble::new(format!("cannot connect it: {}", said(&error))))
+    }
+
+    /// Returns the address at which this machine reaches a node. It is valid while the holder runs.
+    pub async fn door(
+        &self,
+        holder: &str,
+        port: Port,
+        ip: Ipv4Addr,
+    ) -> Result<SocketAddrV4, Trouble> {
+        let Reach::Published(at) = self.reach else {
+            return Ok(SocketAddrV4::new(ip, port.number()));
+        };
+        let unknown =
+            || Trouble::new(format!("the engine does not report where it publishes {port}"));
+        let seen = self.api.inspect_container(holder, None::<InspectContainerOptions>).await;
+        let seen = seen.map_err(|error| Trouble::new(said(&error)))?;
+        let ports = seen.network_settings.and_then(|settings| settings.ports);
+        let bindings = ports.and_then(|mut ports| ports.remove(&exposed(port))).flatten();
+        let numbers = bindings.unwrap_or_default().into_iter();
+        let number = numbers.filter_map(|one| one.host_port?.parse().ok()).next();
+        Ok(SocketAddrV4::new(at, number.ok_or_else(unknown)?))
+    }
+
+    fn holder(&self, port: Port, ip: Ipv4Addr) -> ContainerCreateBody {
+        let name = &self.network.name;
+        let endpoints = HashMap::from([(name.clone(), endpoint(ip))]);
+        let host = HostConfig { network_mode: Some(name.clone()), ..self.host() };
+        let idle = ["--port", "0", "--unixsocket", "holder.sock", "--save", ""];
+        let body = ContainerCreateBody {
+            hostname: Some(format!("redis-{port}")),
+            cmd: Some(idle.map(str::to_owned).to_vec()),
+            networking_config: Some(NetworkingConfig { endpoints_config: Some(endpoints) }),
+            host_config: Some(host),
+            ..self.body()
+        };
+        let Reach::Published(at) = self.reach else { return body };
+        let binding = PortBinding { host_ip: Some(at.to_string()), host_port: None };
+        let bindings = HashMap::from([(exposed(port), Some(vec![binding]))]);
+        let host = body.host_config.unwrap_or_default();
+        ContainerCreateBody {
+            exposed_ports: Some(vec![exposed(port)]),
+            host_config: Some(HostConfig { port_bindings: Some(bindings), ..host }),
+            ..body
+        }
+    }
+
+    fn node(&self, holder: &str, flags: &[&str]) -> ContainerCreateBody {
+        let mode = Some(format!("container:{holder}"));
+        let flags = flags.iter().map(|&flag| flag.to_owned());
+        ContainerCreateBody {
+            cmd: Some([format!("{FOLDER}/{SETTINGS}")].into_iter().chain(flags).collect()),
+            host_config: Some(HostConfig { network_mode: mode, ..self.host() }),
+            ..self.body()
+        }
+    }
+
+    fn host(&self) -> HostConfig {
+        HostConfig { init: Some(self.init), ..HostConfig::default() }
+    }
+
+    /// The settings common to both containers. They override the image's entrypoint, user and
+    /// working directory.
+    fn body(&self) -> ContainerCreateBody {
+        ContainerCreateBody {
+            image: Some(self.image.clone()),
+            entrypoint: Some(vec![SERVER.to_owned()]),
+            working_dir: Some(FOLDER.to_owned()),
+            user: Some("0:0".to_owned()),
+            labels: Some(owner::labels(&self.run)),
+            ..ContainerCreateBody::default()
+        }
+    }
+
+    /// Creates a container and returns its ID. If the name is taken, appends the name of the run.
+    async fn create(&self, name: &str, body: ContainerCreateBody) -> Result<String, Trouble> {
+        let named = |name: &str| Some(CreateContainerOptionsBuilder::default().name(name).build());
+        let mut made = self.api.create_container(named(name), body.clone()).await;
+        if made.as_ref().is_err_and(|error| status(error) == Some(409)) {
+            let longer = format!("{name}-{}", self.run);
+            made = self.api.create_container(named(&longer), body).await;
+        }
+        made.map(|made| made.id).map_err(|error| {
+            let why = said(&error);
+            Trouble::new(format!("the engine cannot make the container {name}: {why}"))
+        })
+    }
+}
+
+fn no_server(image: &str, why: &str) -> String {
+    format!("the image {image} has no working {SERVER} ({why}): name another one with --image")
+}
+
+fn endpoint(ip: Ipv4Addr) -> EndpointSettings {
+    let config =
+        EndpointIpamConfig { ipv4_address: Some(ip.to_string()), ..EndpointIpamConfig::default() };
+    EndpointSettings { ipam_config: Some(config), ..EndpointSettings::default() }
+}
+
+fn exposed(port: Port) -> String {
+    format!("{port}/tcp")
+}

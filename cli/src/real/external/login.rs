@@ -1,0 +1,88 @@
+//! Credentials for a real server, which are never printed.
+
+use std::env;
+use std::io::{self, Read, Write};
+use std::net::TcpStream;
+use std::path::Path;
+
+use bytes::{Bytes, BytesMut};
+use hashslot_core::store::{Reply, decode_reply, encode_call};
+
+use crate::file::first_line;
+use crate::real::{Address, Trouble};
+
+const USER: &str = "HASHSLOT_USER";
+const PASSWORD: &str = "HASHSLOT_PASSWORD";
+const REDIS_CLI: &str = "REDISCLI_AUTH";
+
+/// A user name and password. Deliberately implements neither `Display` nor `Debug`.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Login {
+    user: Option<String>,
+    password: String,
+    /// Whether the password came from `REDISCLI_AUTH`, which may be meant for another server.
+    is_ambient: bool,
+}
+
+impl Login {
+    /// Reads the password from `file`, or else from the environment. Returns `None` if neither has
+    /// one, and fails if only a user is set.
+    pub fn find(file: Option<&Path>) -> Result<Option<Login>, Trouble> {
+        Login::resolve(file, None, None)
+    }
+
+    /// Like [`Login::find`], but credentials in the server's URL take precedence over the
+    /// environment.
+    pub fn of(file: Option<&Path>, address: &Address) -> Result<Option<Login>, Trouble> {
+        Login::resolve(file, address.user.clone(), address.password.clone())
+    }
+
+    fn resolve(
+        file: Option<&Path>,
+        user: Option<String>,
+        password: Option<String>,
+    ) -> Result<Option<Login>, Trouble> {
+        let variable = |name| env::var(name).ok().filter(|value| !value.is_empty());
+        let read = file.map(first_line).transpose().map_err(|it| Trouble::new(it.to_string()))?;
+        let password = read.or(password).or_else(|| variable(PASSWORD));
+        let (user, is_ambient) = (user.or_else(|| variable(USER)), password.is_none());
+        match (password.or_else(|| variable(REDIS_CLI)), &user) {
+            (Some(password), _) => Ok(Some(Login { user, password, is_ambient })),
+            (None, None) => Ok(None),
+            (None, Some(_)) => Err(Trouble::new(format!(
+                "there is a user ({USER}), but no password: set {PASSWORD}, or name a file with \
+                 --password-file"
+            ))),
+        }
+    }
+
+    /// Whether the connection can be used after this reply to AUTH.
+    pub(super) fn is_accepted(&self, reply: &Reply) -> bool {
+        let needs_none = matches!(reply, Reply::Error(it) if it.contains("without any password"));
+        *reply == Reply::ok() || self.is_ambient && needs_none
+    }
+
+    /// Authenticates a new connection, reading no further than the reply to AUTH.
+    pub fn enter(&self, stream: &mut TcpStream) -> io::Result<()> {
+        let words: Vec<Bytes> =
+            self.words().iter().map(|word| Bytes::copy_from_slice(word.as_bytes())).collect();
+        stream.write_all(&encode_call(&words))?;
+        let mut buffer = BytesMut::new();
+        loop {
+            match decode_reply(&mut buffer).map_err(io::Error::other)? {
+                Some(reply) if self.is_accepted(&reply) => return Ok(()),
+                Some(_) => return Err(io::ErrorKind::PermissionDenied.into()),
+                None => {}
+            }
+            let mut byte = [0; 1];
+            stream.read_exact(&mut byte)?;
+            buffer.extend_from_slice(&byte);
+        }
+    }
+
+    /// Returns the arguments of the AUTH command.
+    pub fn words(&self) -> Vec<&str> {
+        let user = self.user.as_deref();
+        ["AUTH"].into_iter().chain(user).chain([&self.password[..]]).collect()
+    }
+}

@@ -1,0 +1,227 @@
+//! Network partitions between real nodes, implemented with nftables.
+//!
+//! Each cluster of processes has its own table, created on the first partition and deleted with the
+//! cluster; a container has one in its own network namespace, which ends with it. A partition is an
+//! element of a set of `from . to` pairs, and a crashed machine an element of a set of addresses. A
+//! redirect to the proxy is an element of a DNAT map. A connection to be reset is a set element
+//! that expires after a minute, when the connection is gone. Packets are dropped on input, so the
+//! sender's kernel sees silence, as with a broken cable; only the packets of a crashed container
+//! are dropped on output.
+
+use std::io::Write;
+use std::net::{Ipv4Addr, SocketAddrV4};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use super::links::OWN_PORTS;
+use crate::real::Trouble;
+
+/// The name, or name prefix, of hashslot's nftables tables.
+pub const TABLE: &str = "hashslot";
+
+/// The nftables table of one cluster of processes, or of one container.
+pub struct Firewall {
+    table: String,
+    /// The network namespace of the rules; `None` for the host's.
+    namespace: Option<PathBuf>,
+    state: State,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum State {
+    Untouched,
+    Made,
+}
+
+impl Firewall {
+    /// Returns the firewall for a cluster on this loopback network. The table is created on first
+    /// use.
+    pub fn new(network: u8) -> Firewall {
+        let table = format!("{TABLE}_{network}");
+        Firewall { table, namespace: None, state: State::Untouched }
+    }
+
+    /// Returns a firewall inside the given network namespace.
+    pub fn inside(namespace: PathBuf) -> Firewall {
+        let namespace = Some(namespace);
+        Firewall { table: TABLE.to_owned(), namespace, state: State::Untouched }
+    }
+
+    /// The network namespace of the rules; `None` for the host's.
+    pub fn namespace(&self) -> Option<&Path> {
+        self.namespace.as_deref()
+    }
+
+    /// The name of the table, or `None` if it has not been created.
+    pub fn table(&self) -> Option<&str> {
+        (self.state == State::Made).then_some(&self.table)
+    }
+
+    /// Keeps the rules in place after drop, except for redirects, whose proxy will be gone.
+    pub fn leave(&mut self) {
+        if self.state == State::Made {
+            // The table may already be gone.
+            let _ = self.run(&format!("flush map ip {} detours\n", self.table));
+        }
+        self.state = State::Untouched;
+    }
+
+    /// Creates the table with empty sets, unless it already exists.
+    pub fn open(&mut self) -> Result<(), Trouble> {
+        match self.state {
+            State::Untouched => self.make(),
+            State::Made => Ok(()),
+        }
+    }
+
+    /// Redirects new connections from `from` to `to` so that they reach `instead` (DNAT).
+    pub fn detour(
+        &mut self,
+        from: Ipv4Addr,
+        to: SocketAddrV4,
+        instead: SocketAddrV4,
+    ) -> Result<(), Trouble> {
+        let (to, port) = (to.ip(), to.port());
+        let (instead, at) = (instead.ip(), instead.port());
+        let element = format!("{from} . {to} . {port} : {instead} . {at}");
+        self.change("add", "detours", &element)
+    }
+
+    /// Resets the connection from `from` to `to` on its next packet.
+    pub fn break_off(&mut self, from: SocketAddrV4, to: SocketAddrV4) -> Result<(), Trouble> {
+        let [from_ip, to_ip] = [from.ip(), to.ip()];
+        let element = format!("{from_ip} . {} . {to_ip} . {}", from.port(), to.port());
+        self.change("add", "broken", &element)
+    }
+
+    pub fn cut(&mut self, from: Ipv4Addr, to: Ipv4Addr) -> Result<(), Trouble> {
+        self.change("add", "cuts", &format!("{from} . {to}"))
+    }
+
+    pub fn heal(&mut self, from: Ipv4Addr, to: Ipv4Addr) -> Result<(), Trouble> {
+        self.change("delete", "cuts", &format!("{from} . {to}"))
+    }
+
+    /// Drops all packets to and from `host`.
+    pub fn silence(&mut self, host: Ipv4Addr) -> Result<(), Trouble> {
+        self.change("add", "silent", &host.to_string())
+    }
+
+    pub fn unsilence(&mut self, host: Ipv4Addr) -> Result<(), Trouble> {
+        self.change("delete", "silent", &host.to_string())
+    }
+
+    fn change(&mut self, verb: &str, set: &str, element: &str) -> Result<(), Trouble> {
+        if self.state == State::Untouched {
+            if verb == "delete" {
+                return Ok(());
+            }
+            self.open()?;
+        }
+        self.run(&format!("{verb} element ip {} {set} {{ {element} }}\n", self.table))
+    }
+
+    fn make(&mut self) -> Result<(), Trouble> {
+        let table = &self.table;
+        self.run(&format!(
+            "table ip {table}\ndelete table ip {table}\ntable ip {table} {{\n\
+             set cuts {{\ntype ipv4_addr . ipv4_addr\n}}\n\
+             set silent {{\ntype ipv4_addr\n}}\n\
+             set broken {{\ntype ipv4_addr . inet_service . ipv4_addr . inet_service;\n\
+             flags timeout; timeout 60s\n}}\n\
+             map detours {{\n\
+             type ipv4_addr . ipv4_addr . inet_service : ipv4_addr . inet_service\n}}\n\
+             chain detour {{\ntype nat hook output priority -100; policy accept;\n\
+             tcp sport < {own} dnat ip to ip saddr . ip daddr . tcp dport map @detours\n}}\n\
+             chain cut {{\ntype filter hook input priority 0; policy accept;\n\
+             ip saddr . ip daddr @cuts drop\n\
+             ip saddr @silent drop\nip daddr @silent drop\n\
+             tcp flags & rst == 0 ip saddr . tcp sport . ip daddr . tcp dport @broken \
+             reject with tcp reset\n}}\n}}\n",
+            own = OWN_PORTS.start
+        ))?;
+        if self.namespace.is_some() {
+            self.run(&format!(
+                "table ip {table} {{\n\
+                 chain mute {{\ntype filter hook output priority 0; policy accept;\n\
+                 ip saddr @silent drop\n}}\n}}\n"
+            ))?;
+        }
+        self.state = State::Made;
+        Ok(())
+    }
+
+    fn run(&self, script: &str) -> Result<(), Trouble> {
+        run(self.namespace.as_deref(), script)
+    }
+}
+
+impl Drop for Firewall {
+    fn drop(&mut self) {
+        if self.state == State::Made {
+            // The table may already be gone.
+            let _ = self.run(&format!("delete table ip {}\n", self.table));
+        }
+    }
+}
+
+/// Lists the tables of process clusters, each with its loopback network number.
+pub fn tables() -> Vec<(String, u8)> {
+    let listed = nft(None).args(["list", "tables", "ip"]).stderr(Stdio::null()).output();
+    let listed = listed.map(|output| output.stdout).unwrap_or_default();
+    let named = |line: &str| {
+        let name = line.split_whitespace().last()?;
+        let network = name.strip_prefix(TABLE)?.strip_prefix('_')?.parse().ok()?;
+        Some((name.to_owned(), network))
+    };
+    String::from_utf8_lossy(&listed).lines().filter_map(named).collect()
+}
+
+/// Removes a table.
+pub fn remove(table: &str) -> Result<(), Trouble> {
+    run(None, &format!("delete table ip {table}\n"))
+}
+
+/// Runs a script with `nft -f`, which applies it atomically.
+fn run(namespace: Option<&Path>, script: &str) -> Result<(), Trouble> {
+    let trouble = |why: &str| {
+        Trouble::new(format!(
+            "paths between nodes are cut by nftables, which does not work here ({why}): install \
+             nftables, and run this as root"
+        ))
+    };
+    let mut nft = nft(namespace)
+        .args(["-f", "-"])
+        .stdin(Stdio::piped())
+        .stdout(Stdio::null())
+        .stderr(Stdio::piped())
+        .spawn()
+        .map_err(|error| trouble(&error.to_string()))?;
+    let mut input = nft.stdin.take().ok_or_else(|| trouble("it takes no script"))?;
+    input.write_all(script.as_bytes()).map_err(|error| trouble(&error.to_string()))?;
+    drop(input);
+    let output = nft.wait_with_output().map_err(|error| trouble(&error.to_string()))?;
+    match output.status.success() {
+        true => Ok(()),
+        false => {
+            let said = String::from_utf8_lossy(&output.stderr);
+            Err(trouble(said.lines().next().unwrap_or("it failed")))
+        }
+    }
+}
+
+/// Builds the `nft` command, inside `namespace` if given. Adds the sbin directories, which only
+/// root has in its PATH.
+fn nft(namespace: Option<&Path>) -> Command {
+    let path = std::env::var("PATH").unwrap_or_default();
+    let mut command = match namespace {
+        None => Command::new("nft"),
+        Some(namespace) => {
+            let mut enter = Command::new("nsenter");
+            enter.arg(format!("--net={}", namespace.display())).arg("nft");
+            enter
+        }
+    };
+    command.env("PATH", format!("{path}:/usr/sbin:/sbin"));
+    command
+}

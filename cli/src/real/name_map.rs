@@ -1,0 +1,205 @@
+//! Translates addresses and node IDs between a script and a real cluster.
+//!
+//! A script uses `127.0.0.1:7000` and the IDs that the simulator generates; real nodes have their
+//! own addresses and IDs. Commands are translated to the real ones and replies back, so that both
+//! sides can be compared directly.
+
+use std::collections::BTreeMap;
+use std::net::{Ipv4Addr, SocketAddrV4};
+
+use bytes::Bytes;
+use hashslot_core::base::NodeId;
+use hashslot_core::sim::step::Port;
+use hashslot_core::store::Reply;
+
+/// The mapping between a script's addresses and node IDs and those of the real nodes.
+#[derive(Clone, Debug, Default)]
+pub struct Names {
+    addresses: BTreeMap<Port, Ipv4Addr>,
+    /// The address at which this machine reaches each node.
+    doors: BTreeMap<Port, SocketAddrV4>,
+    /// Maps real node IDs to script IDs.
+    to_script: BTreeMap<NodeId, NodeId>,
+    to_real: BTreeMap<NodeId, NodeId>,
+    /// Whether clients are barred from addresses that belong to no node.
+    pub(super) is_confined: bool,
+}
+
+/// The address of every node in a script.
+const SCRIPT_IP: &str = "127.0.0.1";
+const ID_LENGTH: usize = 40;
+
+impl Names {
+    /// Registers a node: `ip` is its address among its peers, `door` the address at which this
+    /// machine reaches it.
+    pub fn add_node(&mut self, port: Port, ip: Ipv4Addr, door: SocketAddrV4) {
+        self.addresses.insert(port, ip);
+        self.doors.insert(port, door);
+    }
+
+    pub fn add_id(&mut self, real: NodeId, in_script: NodeId) {
+        self.to_script.insert(real, in_script);
+        self.to_real.insert(in_script, real);
+    }
+
+    /// Maps a script address to the real one. An address that belongs to no node is returned
+    /// unchanged.
+    pub fn real_place(&self, of: SocketAddrV4) -> SocketAddrV4 {
+        self.door_at(of).unwrap_or(of)
+    }
+
+    pub(super) fn door_at(&self, of: SocketAddrV4) -> Option<SocketAddrV4> {
+        let door = Port::new(of.port()).and_then(|port| self.doors.get(&port));
+        door.filter(|_| *of.ip() == Ipv4Addr::LOCALHOST).copied()
+    }
+
+    /// Rewrites the addresses and node IDs in a command to the real ones.
+    pub fn call_to_real(&self, args: &[Bytes]) -> Vec<Bytes> {
+        let port_after = |index: usize| {
+            let text = std::str::from_utf8(args.get(index + 1)?).ok()?;
+            self.addresses.get(&Port::parse(text)?)
+        };
+        let argument = |(index, arg): (usize, &Bytes)| match (&arg[..], port_after(index)) {
+            (b"127.0.0.1", Some(ip)) => Bytes::from(ip.to_string()),
+            _ => with_ids(arg, &self.to_real),
+        };
+        args.iter().enumerate().map(argument).collect()
+    }
+
+    /// Rewrites the addresses and node IDs in a reply to those of the script.
+    pub fn reply_to_script(&self, reply: Reply) -> Reply {
+        let all = |replies: Vec<Reply>| -> Vec<Reply> {
+            replies.into_iter().map(|reply| self.reply_to_script(reply)).collect()
+        };
+        let both = |pairs: Vec<(Reply, Reply)>| -> Vec<(Reply, Reply)> {
+            let pair = |(key, value)| (self.reply_to_script(key), self.reply_to_script(value));
+            pairs.into_iter().map(pair).collect()
+        };
+        match reply {
+            Reply::Simple(text) => {
+                Reply::Simple(self.text_to_script(text.as_bytes()).into_owned().into())
+            }
+            Reply::Error(text) => Reply::Error(self.text_to_script(text.as_bytes()).into_owned()),
+            Reply::Bulk(bytes) => Reply::Bulk(self.bytes_to_script(&bytes)),
+            Reply::Verbatim { format, text } => {
+                Reply::Verbatim { format, text: self.bytes_to_script(&text) }
+            }
+            Reply::Array(items) => Reply::Array(all(items)),
+            Reply::Set(items) => Reply::Set(all(items)),
+            Reply::Push(items) => Reply::Push(all(items)),
+            Reply::Map(pairs) => Reply::Map(both(pairs)),
+            Reply::Table(pairs) => Reply::Table(both(pairs)),
+            Reply::Pairs(pairs) => Reply::Pairs(both(pairs)),
+            other @ (Reply::Integer(_)
+            | Reply::Null
+            | Reply::NullArray
+            | Reply::Double(_)
+            | Reply::Decimal(_)
+            | Reply::Boolean(_)
+            | Reply::BigNumber(_)) => other,
+        }
+    }
+
+    /// Rewrites the addresses and node IDs in a text to those of the script.
+    pub fn text_to_script<'a>(&self, text: &'a [u8]) -> std::borrow::Cow<'a, str> {
+        let mapped = self.bytes_to_script(text);
+        match mapped == text {
+            true => String::from_utf8_lossy(text),
+            false => String::from_utf8_lossy(&mapped).into_owned().into(),
+        }
+    }
+
+    fn bytes_to_script(&self, text: &[u8]) -> Bytes {
+        let text = with_ids(text, &self.to_script);
+        match self.addresses.values().next() {
+            Some(ip) => with_script_ip(&text, *ip),
+            None => text,
+        }
+    }
+}
+
+/// Replaces every node ID in `text` that has an entry in `table`.
+fn with_ids(text: &[u8], table: &BTreeMap<NodeId, NodeId>) -> Bytes {
+    let mut out = Vec::new();
+    let mut kept = 0;
+    let mut at = 0;
+    while at + ID_LENGTH <= text.len() {
+        let known = NodeId::parse(&text[at..at + ID_LENGTH]).and_then(|id| table.get(&id));
+        let Some(other) = known else {
+            at += 1;
+            continue;
+        };
+        out.extend_from_slice(&text[kept..at]);
+        out.extend_from_slice(other.to_string().as_bytes());
+        at += ID_LENGTH;
+        kept = at;
+    }
+    if kept == 0 {
+        return Bytes::copy_from_slice(text);
+    }
+    out.extend_from_slice(&text[kept..]);
+    out.into()
+}
+
+/// Replaces every address in the /24 subnet of `like` with [`SCRIPT_IP`].
+fn with_script_ip(text: &[u8], like: Ipv4Addr) -> Bytes {
+    let [a, b, c, _] = like.octets();
+    let lead = format!("{a}.{b}.{c}.");
+    let lead = lead.as_bytes();
+    let mut out = Vec::new();
+    let mut at = 0;
+    while at < text.len() {
+        let rest = &text[at..];
+        let digits = match rest.strip_prefix(lead) {
+            Some(after) => after.iter().take_while(|byte| byte.is_ascii_digit()).count(),
+            None => 0,
+        };
+        if digits == 0 {
+            out.push(text[at]);
+            at += 1;
+            continue;
+        }
+        out.extend_from_slice(SCRIPT_IP.as_bytes());
+        at += lead.len() + digits;
+    }
+    out.into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn names() -> Names {
+        let mut names = Names::default();
+        for index in 0..12 {
+            let port = Port::new(7000 + index).unwrap();
+            let ip = Ipv4Addr::new(127, 0, 5, index as u8 + 1);
+            names.add_node(port, ip, SocketAddrV4::new(ip, port.number()));
+        }
+        let id = |digit: char| NodeId::parse(digit.to_string().repeat(40).as_bytes()).unwrap();
+        names.add_id(id('a'), id('1'));
+        names
+    }
+
+    #[test]
+    fn what_is_asked_goes_to_real_places() {
+        let call = |line: &str| -> Vec<Bytes> {
+            line.split(' ').map(|word| Bytes::copy_from_slice(word.as_bytes())).collect()
+        };
+        let names = names();
+        let real = |line: &str| names.call_to_real(&call(line));
+        assert_eq!(real("CLUSTER MEET 127.0.0.1 7011"), call("CLUSTER MEET 127.0.5.12 7011"));
+        assert_eq!(real("SET a 127.0.0.1"), call("SET a 127.0.0.1"));
+        let forget = |digit: &str| format!("CLUSTER FORGET {}", digit.repeat(40));
+        assert_eq!(real(&forget("1")), call(&forget("a")));
+    }
+
+    #[test]
+    fn what_is_answered_comes_in_the_names_of_the_script() {
+        let moved = names().reply_to_script(Reply::error("MOVED 12 127.0.5.12:7011"));
+        assert_eq!(moved, Reply::error("MOVED 12 127.0.0.1:7011"));
+        let nodes = format!("{} 127.0.5.1:7000@17000 myself", "a".repeat(40));
+        let mapped = names().reply_to_script(Reply::bulk(nodes));
+        assert_eq!(mapped, Reply::bulk(format!("{} 127.0.0.1:7000@17000 myself", "1".repeat(40))));
+    }
+}

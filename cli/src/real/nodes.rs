@@ -1,0 +1,152 @@
+//! The interface to real nodes, independent of the backend they run on.
+//!
+//! A backend applies the same operations and faults to real nodes that a script applies to
+//! simulated ones. An unsupported operation fails with the reason and a remedy; it is never
+//! silently skipped.
+
+use std::net::SocketAddrV4;
+use std::path::PathBuf;
+
+use hashslot_core::base::Span;
+use hashslot_core::sim::step::{Data, MessageKind, Port};
+
+use super::{LogLine, Roll, Standing, Trouble};
+
+/// The name of a node's cluster configuration file.
+pub const NODES_CONF: &str = "nodes.conf";
+
+/// Whether a node's keys survive a restart.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Persistence {
+    /// Every write goes to an append-only file, as `$ restart` assumes.
+    Keep,
+    /// Neither an append-only file nor snapshots.
+    Nothing,
+}
+
+/// What happens to the nodes when the cluster is dropped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Afterwards {
+    /// Stop the nodes and remove their files.
+    Remove,
+    /// Keep the nodes running for inspection, until `hashslot clean` removes them.
+    Leave,
+}
+
+/// Options for starting real nodes.
+#[derive(Clone, Debug)]
+pub struct Options {
+    pub persistence: Persistence,
+    /// Extra redis.conf settings, as name and value.
+    pub settings: Vec<(String, String)>,
+    pub afterwards: Afterwards,
+    /// The ports of the nodes that start as Sentinels.
+    pub sentinels: std::ops::Range<u16>,
+    /// Whether to refuse steps that could make a node or a client reach outside the run.
+    pub is_confined: bool,
+}
+
+impl Default for Options {
+    /// Nodes that persist their keys and are removed on drop.
+    fn default() -> Options {
+        Options {
+            is_confined: false,
+            persistence: Persistence::Keep,
+            settings: Vec::new(),
+            afterwards: Afterwards::Remove,
+            sentinels: 0..0,
+        }
+    }
+}
+
+/// The result of an operation on real nodes.
+pub type Verdict = Result<(), Trouble>;
+
+/// The real nodes of one cluster, on any backend.
+pub trait Nodes: Send {
+    /// Returns the registry of nodes and their process states.
+    fn roll(&self) -> &Roll;
+
+    /// Describes the server version and backend, as in `redis-server 7.0.15 as processes`.
+    fn describe(&self) -> String;
+
+    /// Returns the ports of all nodes, in order of creation.
+    fn ports(&self) -> Vec<Port> {
+        self.roll().ports().collect()
+    }
+
+    fn standing(&self, port: Port) -> Option<Standing> {
+        self.roll().standing(port)
+    }
+
+    /// Returns a node's client address as its peers see it.
+    fn place(&self, port: Port) -> Option<SocketAddrV4> {
+        self.roll().place(port)
+    }
+
+    /// Returns the address at which this machine reaches a node's client port.
+    fn door(&self, port: Port) -> Option<SocketAddrV4> {
+        self.place(port)
+    }
+
+    /// Returns a node's data directory, if it is on this machine's file system.
+    fn folder(&self, _port: Port) -> Option<PathBuf> {
+        None
+    }
+
+    /// Returns the PID of a node's process, if it has one on this machine.
+    fn pid(&self, port: Port) -> Option<u32>;
+
+    /// Reads a file from a node's data directory; empty if it does not exist.
+    fn file(&self, port: Port, name: &str) -> String;
+
+    /// The text of a node's log.
+    fn log_text(&self, port: Port) -> String;
+
+    /// Returns the parsed lines of a node's log.
+    fn log(&self, port: Port) -> Vec<LogLine> {
+        self.log_text(port).lines().filter_map(LogLine::parse).collect()
+    }
+
+    /// Starts an additional empty node.
+    fn add(&mut self, port: Port) -> Verdict;
+
+    /// Kills the node's process with SIGKILL. Connections to it are refused.
+    fn kill(&mut self, port: Port) -> Verdict;
+
+    /// Crashes the node's machine: the process is killed and all its packets are dropped.
+    fn crash(&mut self, port: Port) -> Verdict;
+
+    /// Restarts a killed or crashed node. `data` selects which of its files survive.
+    fn restart(&mut self, port: Port, data: Data) -> Verdict;
+
+    /// Suspends the node's process. Its connections stay open.
+    fn pause(&mut self, port: Port) -> Verdict;
+
+    fn resume(&mut self, port: Port) -> Verdict;
+
+    /// Drops all packets from `from` to `to`: a one-way partition.
+    fn cut(&mut self, from: Port, to: Port) -> Verdict;
+
+    /// Ends the partition, latency and loss on the link from `from` to `to`.
+    fn heal(&mut self, from: Port, to: Port) -> Verdict;
+
+    /// Ends the partitions, latency and loss on all links.
+    fn heal_all(&mut self) -> Verdict;
+
+    /// Delays traffic from `from` to `to` by `latency`, plus a random time of up to `jitter`.
+    fn slow(&mut self, from: Port, to: Port, latency: Span, jitter: Span) -> Verdict;
+
+    /// Loses `percent` percent of the chunks sent from `from` to `to`. They are retransmitted, so
+    /// the receiver sees only delay.
+    fn lose(&mut self, from: Port, to: Port, percent: u8) -> Verdict;
+
+    /// Drops the bus messages of one type from `from` to `to`.
+    fn drop_kind(&mut self, kind: MessageKind, from: Port, to: Port) -> Verdict;
+
+    /// Stops dropping bus messages on all links.
+    fn drop_none(&mut self) -> Verdict;
+
+    /// Resets all current connections between two nodes.
+    fn sever(&mut self, one: Port, other: Port) -> Verdict;
+}

@@ -1,0 +1,50 @@
+//! The settings of a real node that are the same on every target.
+
+use hashslot_core::node::Config;
+use hashslot_core::sim::Setup;
+use hashslot_core::sim::step::Port;
+
+use super::nodes::{Options, Persistence};
+
+const NODE_TIMEOUT: &str = "cluster-node-timeout";
+pub const PING_PERIOD: &str = "repl-ping-replica-period";
+
+/// Returns the redis.conf settings that follow from a setup.
+pub fn of_a_setup(setup: &Setup) -> Vec<(String, String)> {
+    let Config { node_timeout_ms, repl_ping_period_s, .. } = &setup.config;
+    let own = [(NODE_TIMEOUT, node_timeout_ms), (PING_PERIOD, repl_ping_period_s)];
+    let mut settings: Vec<(String, String)> =
+        own.map(|(name, value)| (name.to_owned(), value.to_string())).into();
+    if !setup.config.cluster_enabled.is_on() {
+        let alone = [("cluster-enabled", "no"), ("databases", "1")];
+        settings.extend(alone.map(|(name, value)| (name.to_owned(), value.to_owned())));
+    }
+    settings
+}
+
+/// Returns the command-line arguments that follow the path of redis.conf.
+pub fn flags(port: Port, options: &Options) -> &'static [&'static str] {
+    if options.sentinels.contains(&port.number()) { &["--sentinel"] } else { &[] }
+}
+
+/// Returns a node's redis.conf settings. Those from `options` come last, so they override the
+/// defaults.
+pub fn of_a_node(port: Port, options: &Options) -> Vec<(String, String)> {
+    let keeps = match options.persistence {
+        Persistence::Keep if !options.sentinels.contains(&port.number()) => "yes",
+        Persistence::Keep | Persistence::Nothing => "no",
+    };
+    let number = port.to_string();
+    let own: [(&str, &str); 8] = [
+        ("port", &number),
+        ("protected-mode", "no"),
+        ("cluster-enabled", "yes"),
+        ("appendonly", keeps),
+        ("save", "\"\""),
+        ("enable-debug-command", "yes"),
+        ("loglevel", "verbose"),
+        ("daemonize", "no"),
+    ];
+    let own = own.into_iter().map(|(name, value)| (name.to_owned(), value.to_owned()));
+    own.chain(options.settings.iter().cloned()).collect()
+}

@@ -1,0 +1,176 @@
+//! Connections from CLI commands to a real server: address or URL, credentials, TLS and timeout.
+
+use std::io::{self, ErrorKind};
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use clap::{Args, ValueHint};
+use hashslot::real::{Address, Connection, Endpoint, Login, Trouble, log_in, look_up};
+use hashslot::tls;
+use hashslot_core::store::Reply;
+use tokio_rustls::rustls::ClientConfig;
+
+/// The timeout for connecting, for the TLS handshake and for each reply.
+const TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The options that name a real server.
+#[derive(Clone, Debug, Args)]
+pub struct RemoteArgs {
+    /// A node: HOST:PORT, or redis://USER:PASSWORD@HOST:PORT, or rediss://... for TLS
+    #[arg(value_name = "HOST:PORT", value_hint = ValueHint::Hostname)]
+    node: String,
+    /// The file whose first line is the password
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    password_file: Option<PathBuf>,
+    /// Use TLS
+    #[arg(long)]
+    tls: bool,
+    /// The certificate of the authority that has signed those of the nodes [default: the
+    /// authorities of this system]
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    cacert: Option<PathBuf>,
+    /// Your own certificate
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+    cert: Option<PathBuf>,
+    /// The key of your own certificate [default: the file of --cert]
+    #[arg(long, value_name = "FILE", requires = "cert", value_hint = ValueHint::FilePath)]
+    key: Option<PathBuf>,
+}
+
+/// The address, credentials and TLS configuration for the nodes of one cluster.
+pub struct Remote {
+    first: Address,
+    login: Option<Login>,
+    tls: Option<Arc<ClientConfig>>,
+}
+
+/// A connection to one node.
+pub struct Line {
+    /// The node's address as `HOST:PORT`.
+    pub address: String,
+    pub is_tls: bool,
+    connection: Connection,
+}
+
+impl RemoteArgs {
+    pub fn resolve(&self) -> Result<Remote, Trouble> {
+        let first: Address = self.node.parse()?;
+        let login = Login::of(self.password_file.as_deref(), &first)?;
+        let is_tls = self.tls || first.is_tls;
+        if !is_tls && (self.cacert.is_some() || self.cert.is_some()) {
+            return Err(Trouble::new("certificates are for TLS: add --tls"));
+        }
+        let identity = self.cert.as_deref().map(|cert| (cert, self.key.as_deref().unwrap_or(cert)));
+        let tls = is_tls.then(|| tls::client(self.cacert.as_deref(), identity)).transpose();
+        Ok(Remote { first, login, tls: tls.map_err(|error| Trouble::new(error.to_string()))? })
+    }
+}
+
+impl Remote {
+    /// Connects to the node that the user named.
+    pub fn open(&self) -> Result<Line, Trouble> {
+        self.connect(&self.first.host, self.first.port, &self.first.host)
+    }
+
+    /// Connects to a node of CLUSTER NODES: by its announced hostname, or else by its IP address.
+    pub fn open_peer(&self, peer: &Endpoint) -> Result<Line, Trouble> {
+        let (named, first) = (!peer.hostname.is_empty(), &self.first.host);
+        let host = if peer.host.is_empty() { first } else { &peer.host };
+        // Without an announced hostname, expect the name that the user gave, as in a cluster-wide
+        // certificate.
+        let name = if named { &peer.hostname } else { first };
+        let by_name = named.then(|| self.connect(name, peer.port, name).ok()).flatten();
+        by_name.map_or_else(|| self.connect(host, peer.port, name), Ok)
+    }
+
+    /// Connects and authenticates. `name` is sent for SNI and verified against the certificate.
+    fn connect(&self, host: &str, port: u16, name: &str) -> Result<Line, Trouble> {
+        let address = format!("{host}:{port}");
+        let place = look_up(host, port).map_err(|error| {
+            Trouble::new(format!("{address} is not known here: {error}; check the name"))
+        })?;
+        let mut connection = Connection::open(place, TIMEOUT).map_err(|error| {
+            Trouble::new(format!(
+                "{address} cannot be reached: {error}; check that a node runs there, and that this \
+                 machine may connect to it"
+            ))
+        })?;
+        if let Some(config) = &self.tls {
+            connection.start_tls(config.clone(), name).map_err(|it| no_tls(&address, &it))?;
+        }
+        log_in(&mut connection, &address, self.login.as_ref())?;
+        Ok(Line { address, is_tls: self.tls.is_some(), connection })
+    }
+}
+
+fn no_tls(address: &str, error: &io::Error) -> Trouble {
+    let said = error.to_string();
+    Trouble::new(match error.kind() {
+        _ if said.contains("UnsupportedCertVersion") => format!(
+            "the certificate of {address} has version 1 of X.509, which hashslot cannot read: make \
+             one with an extension, such as subjectAltName"
+        ),
+        ErrorKind::InvalidData if said.contains("certificate") => format!(
+            "{address} cannot be trusted: {said}; name the authority of its certificate with \
+             --cacert"
+        ),
+        _ => {
+            format!("{address} does not answer with TLS: name its TLS port, or connect without TLS")
+        }
+    })
+}
+
+impl Line {
+    /// Sends a command and returns its reply, which may be an error reply. `Err` means that the
+    /// connection failed.
+    pub fn say(&mut self, words: &[&str]) -> Result<Reply, Trouble> {
+        let advice = match self.is_tls {
+            true => "if it wants your certificate, add --cert and --key",
+            false => "if it wants TLS, add --tls",
+        };
+        self.connection.say(words).map_err(|error| {
+            Trouble::new(format!("{} does not answer: {error}; {advice}", self.address))
+        })
+    }
+
+    /// Sends a command whose reply is a string. Any other reply is an error.
+    pub fn text(&mut self, words: &[&str]) -> Result<String, Trouble> {
+        match self.say(words)? {
+            Reply::Bulk(text) | Reply::Verbatim { text, .. } => {
+                Ok(String::from_utf8_lossy(&text).into_owned())
+            }
+            Reply::Simple(text) => Ok(text.into_owned()),
+            other => Err(self.refused(words, &other)),
+        }
+    }
+
+    /// Sends a command whose reply is an array of strings. A map is flattened into keys and values.
+    pub fn list(&mut self, words: &[&str]) -> Result<Vec<String>, Trouble> {
+        let text = |reply: Reply| match reply {
+            Reply::Bulk(text) => String::from_utf8_lossy(&text).into_owned(),
+            _ => String::new(),
+        };
+        match self.say(words)? {
+            Reply::Array(parts) => Ok(parts.into_iter().map(text).collect()),
+            Reply::Map(pairs) => {
+                Ok(pairs.into_iter().flat_map(|(name, value)| [text(name), text(value)]).collect())
+            }
+            other => Err(self.refused(words, &other)),
+        }
+    }
+
+    fn refused(&self, words: &[&str], reply: &Reply) -> Trouble {
+        let (address, asked) = (&self.address, words.join(" "));
+        match reply {
+            Reply::Error(error) if error.starts_with("ERR") => {
+                Trouble::new(format!("{address} does not answer {asked}: {error}"))
+            }
+            Reply::Error(error) => Trouble::new(format!(
+                "{address} does not answer {asked}: {error}; log in as a user who may read the \
+                 settings: set HASHSLOT_USER and HASHSLOT_PASSWORD"
+            )),
+            _ => Trouble::new(format!("{address} is not a Redis server: name a node of a cluster")),
+        }
+    }
+}

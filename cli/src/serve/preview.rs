@@ -1,0 +1,130 @@
+//! Live preview for `hashslot serve LESSON.md`: the web app opens the lesson being edited, and
+//! reloads it whenever it is saved. A directory works the same way, and also gets a course page.
+//!
+//! The web app polls `written.json` once a second, so any editor works and no file watcher is
+//! needed. The Host and Origin checks keep other sites from reading the lessons.
+
+use std::fs;
+use std::path::Path;
+use std::sync::Arc;
+
+use axum::extract::{Query, State};
+use axum::http::{HeaderMap, header};
+use axum::response::{Html, IntoResponse, Response};
+use axum::routing::get;
+use axum::{Json, Router};
+use serde::Deserialize;
+use serde_json::json;
+
+use super::http::Guard;
+use super::static_files;
+use crate::course::{Course, Folder, Text, address, outline};
+use crate::failure::Failure;
+use crate::web_assets;
+
+/// The lesson or directory being previewed.
+struct Desk {
+    folder: Folder,
+    /// The file name of the previewed lesson; `None` for a directory, which starts with its first
+    /// lesson.
+    lesson: Option<String>,
+    guard: Guard,
+}
+
+/// The query of `written.json`: the URL name of the requested lesson, or empty for the default one.
+#[derive(Deserialize)]
+struct Wish {
+    #[serde(default)]
+    file: String,
+}
+
+/// Builds the router for the web app and the previewed lessons, which `guard` protects.
+pub fn router(path: &Path, guard: Guard) -> Router {
+    let desk = match path.is_dir() {
+        true => Desk { folder: Folder::new(path), lesson: None, guard },
+        false => {
+            let file = path.file_name().unwrap_or(path.as_os_str()).to_string_lossy();
+            Desk { folder: Folder::of(path), lesson: Some(file.into_owned()), guard }
+        }
+    };
+    let mut router =
+        Router::new().route("/worlds.json", get(offer)).route("/written.json", get(written));
+    if desk.lesson.is_none() {
+        router = router.route("/lessons.html", get(list));
+    }
+    router.with_state(Arc::new(desk)).fallback_service(static_files::router())
+}
+
+/// Fails if `path` is unreadable or is a directory without lessons, before the browser is opened.
+pub fn check(path: &Path) -> Result<(), Failure> {
+    let shown = path.display();
+    match fs::metadata(path) {
+        Ok(found) if found.is_dir() && Folder::new(path).files().is_empty() => {
+            Err(Failure::usage(format!(
+                "there are no lessons in {shown}; `hashslot new {}` writes one",
+                path.join("my-lesson.md").display()
+            )))
+        }
+        Ok(_) => Ok(()),
+        Err(error) => Err(Failure::usage(format!(
+            "{shown} cannot be read: {error}; name the file of a lesson, or a folder of lessons"
+        ))),
+    }
+}
+
+/// The header that disables caching.
+const FRESH: [(header::HeaderName, &str); 1] = [(header::CACHE_CONTROL, "no-store")];
+
+/// Serves `worlds.json`. For a directory, it includes the course outline if the request passes the
+/// guard.
+async fn offer(State(desk): State<Arc<Desk>>, headers: HeaderMap) -> Response {
+    let mut offer = json!({ "served": false, "written": true });
+    if desk.lesson.is_none() && desk.guard.allow(&headers).is_ok() {
+        offer["course"] = outline(&desk.texts());
+    }
+    (FRESH, Json(offer)).into_response()
+}
+
+async fn written(
+    State(desk): State<Arc<Desk>>,
+    Query(wish): Query<Wish>,
+    headers: HeaderMap,
+) -> Response {
+    if let Err(refused) = desk.guard.allow(&headers) {
+        let body = json!({ "problem": refused.to_string() });
+        return (refused.status, Json(body)).into_response();
+    }
+    let file = desk.file(&wish.file);
+    let found = match desk.folder.read(&file) {
+        Ok(Text { file, source }) => json!({ "file": file, "source": source }),
+        Err(problem) => {
+            json!({ "file": file, "problem": format!("{file} cannot be read: {problem}") })
+        }
+    };
+    (FRESH, Json(found)).into_response()
+}
+
+async fn list(State(desk): State<Arc<Desk>>, headers: HeaderMap) -> Response {
+    if let Err(refused) = desk.guard.allow(&headers) {
+        return (refused.status, refused.to_string()).into_response();
+    }
+    match Course::of_folder(desk.folder.title(), &desk.texts()) {
+        Ok(course) => (FRESH, Html(course.page(web_assets::build()))).into_response(),
+        Err(mistake) => (FRESH, mistake).into_response(),
+    }
+}
+
+impl Desk {
+    /// The readable lessons of the folder, in order.
+    fn texts(&self) -> Vec<Text> {
+        self.folder.files().iter().filter_map(|file| self.folder.read(file).ok()).collect()
+    }
+
+    /// Returns the file whose URL name is `wish`, or else the default lesson.
+    fn file(&self, wish: &str) -> String {
+        let files = self.folder.files();
+        let wished = files.iter().find(|file| address(file) == wish);
+        let first = || self.lesson.as_ref().or(files.first());
+        wished.or_else(first).cloned().unwrap_or_default()
+    }
+}

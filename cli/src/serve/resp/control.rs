@@ -1,0 +1,83 @@
+//! The control channel to the simulation thread.
+//!
+//! An observer gets a clone of the session, which shares nearly all its data with the original and
+//! takes under a millisecond. All views are computed from the clone on another thread, so observers
+//! do not slow down clients.
+
+use hashslot_core::sim::session::Session;
+use tokio::sync::{mpsc, oneshot};
+
+use super::clock::Flow;
+use super::status::{Refused, Status};
+
+/// The capacity of the command queue.
+const WAITING_MAX: usize = 64;
+
+/// A command to the simulation thread, with the channel for its response.
+#[derive(Debug)]
+pub enum Command {
+    Look(oneshot::Sender<Snapshot>),
+    Do(String, oneshot::Sender<Result<Vec<String>, Refused>>),
+    SetClock(ClockChange, oneshot::Sender<()>),
+    Stop,
+}
+
+/// A change to the clock. A `None` field is left unchanged.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ClockChange {
+    pub flow: Option<Flow>,
+    pub speed_percent: Option<u32>,
+}
+
+/// The current session and server status of the served cluster.
+#[derive(Debug)]
+pub struct Snapshot {
+    pub session: Session,
+    pub status: Status,
+}
+
+/// The error returned when the simulation thread has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Gone;
+
+/// A handle to the simulation thread.
+#[derive(Clone, Debug)]
+pub struct Control {
+    sender: mpsc::Sender<Command>,
+}
+
+impl Control {
+    pub fn new() -> (Control, mpsc::Receiver<Command>) {
+        let (sender, receiver) = mpsc::channel(WAITING_MAX);
+        (Control { sender }, receiver)
+    }
+
+    pub async fn look(&self) -> Result<Snapshot, Gone> {
+        self.ask(Command::Look).await
+    }
+
+    /// Runs a script line on the served cluster and returns its output.
+    pub async fn perform(&self, line: String) -> Result<Result<Vec<String>, Refused>, Gone> {
+        self.ask(|answer| Command::Do(line, answer)).await
+    }
+
+    pub async fn set_clock(&self, change: ClockChange) -> Result<(), Gone> {
+        self.ask(|answer| Command::SetClock(change, answer)).await
+    }
+
+    /// Requests that the thread stop. Does nothing if it has already ended.
+    pub async fn stop(&self) {
+        let _ = self.sender.send(Command::Stop).await;
+    }
+
+    /// Waits until the thread has ended.
+    pub async fn gone(&self) {
+        self.sender.closed().await;
+    }
+
+    async fn ask<T>(&self, command: impl FnOnce(oneshot::Sender<T>) -> Command) -> Result<T, Gone> {
+        let (sender, receiver) = oneshot::channel();
+        self.sender.send(command(sender)).await.map_err(|_| Gone)?;
+        receiver.await.map_err(|_| Gone)
+    }
+}

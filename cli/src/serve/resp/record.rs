@@ -1,0 +1,134 @@
+//! `--record`: writes all external input to a file as it happens.
+//!
+//! New inputs are appended a few times a second, so a killed server leaves a record that lacks only
+//! the most recent ones and the last line; `hashslot run` replays it as far as it goes. If the file
+//! cannot be written, the cluster keeps running and reports the error.
+
+use std::fs::{self, File};
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+
+use hashslot_core::base::Span;
+use hashslot_core::sim::Level;
+use hashslot_core::sim::session::{Budget, Loader, Progress, Scribe, Session};
+
+use super::redact::Redactor;
+use super::status::RecordStatus;
+use crate::errln;
+use crate::failure::Failure;
+use crate::file::set_aside;
+
+/// A record file that is being written.
+#[derive(Debug)]
+pub struct Record {
+    path: PathBuf,
+    file: File,
+    scribe: Option<Scribe>,
+    /// The write buffer, reused between flushes.
+    text: String,
+    bytes: u64,
+    redactor: Redactor,
+    /// Whether an input was redacted, so that the record's digest differs from the run's.
+    is_redacted: bool,
+    failed: Option<String>,
+}
+
+impl Record {
+    /// Creates the record file. An existing record is renamed first.
+    pub fn create(path: &Path) -> Result<Record, Failure> {
+        let old = set_aside(path)
+            .map_err(|why| Failure::new(format!("{why}; name another file with --record")))?;
+        if let Some(old) = old {
+            errln!("hashslot: the old record is now called {}", old.display());
+        }
+        let file = open_private(path).map_err(|error| {
+            let path = path.display();
+            Failure::new(format!("{path} cannot be written: {error}; name another with --record"))
+        })?;
+        let path = path.to_owned();
+        errln!(
+            "hashslot: the record will hold all that clients send, so only you can read it. The \
+             password of the nodes is replaced; other secrets are not"
+        );
+        let (text, redactor) = (String::new(), Redactor::default());
+        let (scribe, failed) = (None, None);
+        Ok(Record { path, file, scribe, text, bytes: 0, redactor, is_redacted: false, failed })
+    }
+
+    /// Writes the header, before the first input.
+    pub fn begin(&mut self, session: &Session) {
+        self.redactor = Redactor::of(&session.setup().config);
+        self.scribe = Some(Scribe::new(session, &mut self.text));
+        self.write();
+    }
+
+    /// Appends the inputs since the last call.
+    pub fn catch_up(&mut self, session: &Session) {
+        let Some(scribe) = &mut self.scribe else { return };
+        if let Err(forgotten) = scribe.catch_up(session, &mut self.text) {
+            self.fail(forgotten.to_string());
+        }
+        self.write();
+    }
+
+    /// Writes the last line, with the digest, and syncs the file.
+    pub fn end(mut self, session: &Session) -> io::Result<()> {
+        let Some(scribe) = self.scribe.take() else { return Ok(()) };
+        if let Err(forgotten) = scribe.finish(session, &mut self.text) {
+            self.fail(forgotten.to_string());
+        }
+        let last = self.text.split_off(self.text.rfind("end digest=").unwrap_or(self.text.len()));
+        self.write();
+        self.text = match self.is_redacted && self.failed.is_none() && self.path.is_file() {
+            true => format!("end digest={:016x}\n", digest_of(&self.path)?),
+            false => last,
+        };
+        self.write();
+        match self.failed {
+            Some(why) => Err(io::Error::other(format!("{}: {why}", self.path.display()))),
+            None => self.file.sync_all(),
+        }
+    }
+
+    pub fn status(&self) -> RecordStatus {
+        RecordStatus {
+            file: self.path.display().to_string(),
+            bytes: self.bytes,
+            failed: self.failed.clone(),
+        }
+    }
+
+    fn write(&mut self) {
+        self.is_redacted |= self.redactor.apply(&mut self.text);
+        match self.file.write_all(self.text.as_bytes()) {
+            Ok(()) => self.bytes += self.text.len() as u64,
+            Err(error) => self.fail(error.to_string()),
+        }
+        self.text.clear();
+    }
+
+    fn fail(&mut self, why: String) {
+        self.failed.get_or_insert(why);
+        self.scribe = None;
+    }
+}
+
+/// Opens an empty file or a device for writing. A regular file is made readable by its owner only.
+fn open_private(path: &Path) -> io::Result<File> {
+    let file =
+        crate::file::open_new(path, true).or_else(|_| File::options().write(true).open(path))?;
+    #[cfg(unix)]
+    if file.metadata()?.is_file() {
+        file.set_permissions(std::os::unix::fs::PermissionsExt::from_mode(0o600))?;
+    }
+    Ok(file)
+}
+
+/// Replays a record to compute its digest.
+fn digest_of(path: &Path) -> io::Result<u64> {
+    let text = fs::read_to_string(path)?;
+    let loader = Loader::new(&text, Level::Off, Budget::default(), |_| Span::MAX);
+    let mut loader = loader.map_err(io::Error::other)?;
+    while let Progress::Left(_) = loader.play_some().map_err(io::Error::other)? {}
+    Ok(loader.session().digest())
+}

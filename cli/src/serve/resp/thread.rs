@@ -1,0 +1,117 @@
+//! The simulation thread: the event loop that runs the hub, the listeners and the client tasks.
+
+use std::cell::RefCell;
+use std::io;
+use std::net::TcpListener;
+use std::rc::Rc;
+use std::thread::JoinHandle;
+use std::time::{Duration, Instant};
+
+use hashslot_core::sim::session::Session;
+use hashslot_core::sim::step::Port;
+use tokio::runtime::{Builder, LocalOptions};
+use tokio::sync::mpsc;
+use tokio::time::{sleep, sleep_until};
+
+use super::clock::Clock;
+use super::control::{Command, Control, Snapshot};
+use super::hub::{Hub, Next};
+use super::limits::READ_BYTES;
+use super::listeners::{Doors, Whereabouts};
+use super::record::Record;
+
+/// The interval at which the record is flushed and throttled clients are rechecked.
+const HOUSEKEEPING: Duration = Duration::from_millis(200);
+/// The longest sleep of the event loop, even if no event is scheduled.
+const LONGEST: Duration = Duration::from_secs(1);
+
+/// The initial state of the simulation thread.
+pub struct Plan {
+    pub session: Session,
+    pub clock: Clock,
+    pub record: Option<Record>,
+    pub place: Whereabouts,
+    /// The bound, non-blocking listener of each node.
+    pub listeners: Vec<(Port, TcpListener)>,
+}
+
+/// Spawns the simulation thread, which runs until it is stopped. The thread's result is an error if
+/// the simulator or the record failed.
+pub fn start(plan: Plan) -> io::Result<(Control, JoinHandle<io::Result<()>>)> {
+    let (control, commands) = Control::new();
+    let work = move || {
+        let runtime =
+            Builder::new_current_thread().enable_all().build_local(LocalOptions::default())?;
+        runtime.block_on(live(plan, commands))
+    };
+    let thread = std::thread::Builder::new().name("world".to_owned()).spawn(work)?;
+    Ok((control, thread))
+}
+
+async fn live(plan: Plan, mut commands: mpsc::Receiver<Command>) -> io::Result<()> {
+    let hub = Rc::new(RefCell::new(Hub::new(plan.session, plan.clock, plan.record)));
+    let buffer = Rc::new(RefCell::new(vec![0; READ_BYTES]));
+    let mut doors = Doors::new(plan.place, hub.clone(), buffer, plan.listeners)?;
+    let changed = hub.borrow().changed.clone();
+    let mut kept_house = Instant::now();
+    loop {
+        let next = hub.borrow_mut().catch_up();
+        doors.tend();
+        if kept_house.elapsed() > HOUSEKEEPING {
+            kept_house = Instant::now();
+            let mut hub = hub.borrow_mut();
+            hub.keep_record();
+            hub.release();
+        }
+        let wait = async {
+            match next {
+                Next::Now => tokio::task::yield_now().await,
+                Next::At(at) => sleep_until(at.min(Instant::now() + LONGEST).into()).await,
+                Next::Never => sleep(LONGEST).await,
+            }
+        };
+        tokio::select! {
+            biased;
+            command = commands.recv() => match command {
+                None | Some(Command::Stop) => break,
+                Some(command) => obey(command, &hub, &mut doors).await,
+            },
+            () = changed.notified() => {}
+            () = wait => {}
+        }
+        if !hub.borrow().is_sound() {
+            return Err(io::Error::other("the simulator has made a mistake: see above"));
+        }
+    }
+    hub.borrow_mut().end_record()
+}
+
+async fn obey(command: Command, hub: &Rc<RefCell<Hub>>, doors: &mut Doors) {
+    // The requester may be gone, so send errors are ignored.
+    match command {
+        Command::Look(answer) => {
+            let hub = hub.borrow();
+            let mut status = hub.status();
+            status.troubles.extend(doors.troubles());
+            let _ = answer.send(Snapshot { session: hub.copy(), status });
+        }
+        Command::Do(line, answer) => {
+            let printed = hub.borrow_mut().perform(&line);
+            // Close the port and connections of a killed node before responding.
+            doors.tend();
+            tokio::task::yield_now().await;
+            let _ = answer.send(printed);
+        }
+        Command::SetClock(change, answer) => {
+            let mut hub = hub.borrow_mut();
+            if let Some(percent) = change.speed_percent {
+                hub.set_speed(percent);
+            }
+            if let Some(flow) = change.flow {
+                hub.set_flow(flow);
+            }
+            let _ = answer.send(());
+        }
+        Command::Stop => {}
+    }
+}

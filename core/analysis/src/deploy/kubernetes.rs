@@ -1,0 +1,109 @@
+//! Export of a cluster as Kubernetes resources.
+//!
+//! A pod gets a new address on every start, and a cluster whose nodes have all moved does not
+//! reconnect. So each node has its own Service with a stable address, and announces that. A Service
+//! that is deleted and recreated gets a new address; the Job then reconnects the nodes.
+
+use super::bootstrap::Founding;
+use super::indented;
+use super::plan::Plan;
+
+const RESOURCES: &str = include_str!("kubernetes.yaml");
+/// The template for the Service of one node.
+const PLACE: &str = include_str!("kubernetes_place.yaml");
+
+/// The directory in which pods mount the secrets.
+const SECRETS: &str = "/secrets";
+
+/// The namespace in the certificate when none is given.
+const DEFAULT_NAMESPACE: &str = "default";
+
+/// Renders the resources without a namespace.
+pub fn write(plan: &Plan) -> String {
+    write_in(plan, None)
+}
+
+/// Renders the resources in a namespace, which must be a DNS label.
+pub fn write_in(plan: &Plan, namespace: Option<&str>) -> String {
+    let count = plan.shape.nodes.len();
+    let founding = Founding {
+        plan,
+        places: (0..count).map(|index| format!("hashslot-node-{index}:6379")).collect(),
+        resolve: "getent hosts \"$1\" | cut -d ' ' -f 1",
+        secrets: SECRETS,
+    };
+    let places = (0..count).map(|index| PLACE.replace("INDEX", &index.to_string()));
+    // Certificates contain hostnames, because the addresses are not known yet.
+    let [announced, mounted, given] = match plan.secrets {
+        None => [""; 3],
+        Some(_) => [
+            "\\\n        --cluster-announce-hostname \"$name\" \
+             --cluster-preferred-endpoint-type hostname",
+            "            - { name: secrets, mountPath: /secrets }\n",
+            "        - { name: secrets, secret: { secretName: hashslot } }\n",
+        ],
+    };
+    let hostname = match plan.secrets {
+        None => String::new(),
+        Some(_) => indented(&choose_hostname(namespace.unwrap_or(DEFAULT_NAMESPACE)), 4),
+    };
+    let reach = plan.reach(" -c", SECRETS);
+    let reach = if plan.secrets.is_some() { format!("sh -c '{reach}'") } else { reach };
+    let resources = plan
+        .fill(RESOURCES, SECRETS)
+        .replace("REACH", &reach)
+        .replace("COUNT", &count.to_string())
+        .replace("PLACES\n", &places.collect::<String>())
+        .replace("HOSTS\n", &hostname)
+        .replace("MOUNTED\n", mounted)
+        .replace("GIVEN\n", given)
+        .replace(" ANNOUNCED", &format!(" {announced}"))
+        .replace("BIND", "$(hostname -i) 127.0.0.1")
+        .replace("PORT", "6379")
+        .replace("FORM\n", &indented(&founding.script(), 4));
+    // Insert the secrets last, so that no template word is replaced inside a key.
+    let resources = plan.name_image(&resources).replace("SECRET\n", &secret(plan));
+    let Some(namespace) = namespace else { return resources };
+    resources
+        .replace("\nmetadata: { ", &format!("\nmetadata: {{ namespace: \"{namespace}\", "))
+        .replace("#   kubectl ", &format!("#   kubectl -n {namespace} "))
+}
+
+/// Returns shell code that sets `name` to the hostname to announce, which must be in the
+/// certificate.
+fn choose_hostname(namespace: &str) -> String {
+    format!(
+        r#"name="$own.{namespace}.svc"
+if [ "$POD_NAMESPACE" != "{namespace}" ]; then
+    name="$own"
+    echo "Only clients in this namespace find $name. Export with --namespace $POD_NAMESPACE." >&2
+fi
+"#
+    )
+}
+
+/// Returns the hostnames for the certificate used with [`write`].
+pub fn names(count: usize) -> Vec<String> {
+    names_in(count, None)
+}
+
+/// Returns the hostnames for the certificate used with [`write_in`]: each Service, as named inside
+/// and outside its namespace.
+pub fn names_in(count: usize, namespace: Option<&str>) -> Vec<String> {
+    let namespace = namespace.unwrap_or(DEFAULT_NAMESPACE);
+    let services = (0..count).map(|index| format!("hashslot-node-{index}"));
+    let own = services.chain(["hashslot".to_owned()]).flat_map(|service| {
+        let qualified = format!("{service}.{namespace}.svc");
+        [service, format!("{qualified}.cluster.local"), qualified]
+    });
+    ["localhost", "127.0.0.1"].map(str::to_owned).into_iter().chain(own).collect()
+}
+
+fn secret(plan: &Plan) -> String {
+    let Some(secrets) = &plan.secrets else { return String::new() };
+    let files = secrets.files().map(|(name, text)| format!("  {name}: |\n{}", indented(text, 4)));
+    format!(
+        "apiVersion: v1\nkind: Secret\nmetadata: {{ name: hashslot }}\nstringData:\n{}---\n",
+        files.collect::<String>()
+    )
+}

@@ -1,0 +1,93 @@
+//! The deployment plan shared by all output formats.
+
+use hashslot_node::Version;
+
+use super::secrets::Secrets;
+use super::topology::Shape;
+
+/// A description of a real cluster to deploy: topology, binaries, image and secrets.
+pub struct Plan {
+    /// The topology of the cluster.
+    pub shape: Shape,
+    /// The command line of the server's CLI, with the TLS and user options that it needs.
+    pub client: String,
+    /// The TLS and ACL files; `None` for an unsecured cluster.
+    pub secrets: Option<Secrets>,
+    server: &'static str,
+    image: String,
+    first_port: u16,
+}
+
+/// The server binary, the client binary, and the nearest image that still gets security fixes.
+fn programs(version: Version) -> [&'static str; 3] {
+    match version {
+        Version::Redis7 => ["redis-server", "redis-cli", "redis:7.2"],
+        Version::Redis8 => ["redis-server", "redis-cli", "redis:8.2"],
+        Version::Valkey8 => ["valkey-server", "valkey-cli", "valkey/valkey:8.1"],
+        Version::Valkey9 => ["valkey-server", "valkey-cli", "valkey/valkey:9.1"],
+    }
+}
+
+/// The listening options of an unsecured node; `SECURE` has those for TLS and ACLs.
+const OPEN: &str = "--port PORT --bind BIND --protected-mode no";
+const SECURE: &str = "SECRETS/node.conf --port 0 --tls-port PORT --bind BIND \
+                      --tls-cluster yes --tls-replication yes --tls-auth-clients no \
+                      --tls-ca-cert-file SECRETS/ca.crt --tls-cert-file SECRETS/node.crt \
+                      --tls-key-file SECRETS/node.key --aclfile SECRETS/users.acl";
+
+impl Plan {
+    /// Creates a plan. `image` overrides the official image for the shape's server version.
+    pub fn new(
+        shape: Shape,
+        first_port: u16,
+        image: Option<&str>,
+        secrets: Option<Secrets>,
+    ) -> Plan {
+        let [server, client, official] = programs(shape.version);
+        let login = " --tls --cacert SECRETS/ca.crt --user admin";
+        let client = format!("{client}{}", if secrets.is_some() { login } else { "" });
+        let image = image.unwrap_or(official).to_owned();
+        Plan { shape, client, secrets, server, image, first_port }
+    }
+
+    /// Iterates over the nodes' ports, which also serve as their names.
+    pub fn ports(&self) -> impl Iterator<Item = usize> {
+        (usize::from(self.first_port)..).take(self.shape.nodes.len())
+    }
+
+    /// Returns the shell command that connects to the cluster, given the directory of the secrets.
+    pub fn reach(&self, options: &str, secrets: &str) -> String {
+        let login = "REDISCLI_AUTH=\"$(cat SECRETS/admin.password)\" ";
+        let login = if self.secrets.is_some() { login } else { "" };
+        format!("{login}{}{options}", self.client).replace("SECRETS", secrets)
+    }
+
+    /// Substitutes the variables common to all templates. `secrets` is the directory of the secrets
+    /// in the deployment.
+    pub fn fill(&self, template: &str, secrets: &str) -> String {
+        let listen = if self.secrets.is_some() { SECURE } else { OPEN };
+        // AOF is on, so that data survives a restart.
+        let settings = format!(
+            "--cluster-enabled yes --cluster-node-timeout {} --appendonly yes",
+            self.shape.node_timeout.millis()
+        );
+        template
+            .replace("SUMMARY", &self.summary())
+            .replace("LISTEN", listen)
+            .replace("SERVER", self.server)
+            .replace("CLIENT", &self.client)
+            .replace("SETTINGS", &settings)
+            .replace("SECRETS", secrets)
+    }
+
+    /// Substitutes the image name. Call this last, because the name may contain any template word.
+    pub fn name_image(&self, file: &str) -> String {
+        file.replace("image: IMAGE\n", &format!("image: \"{}\"\n", self.image))
+    }
+
+    fn summary(&self) -> String {
+        let masters = self.shape.nodes.iter().filter(|node| node.master.is_none()).count();
+        let replicas = self.shape.nodes.len() - masters;
+        format!("A cluster of {masters} masters and {replicas} replicas.")
+    }
+}

@@ -1,0 +1,108 @@
+//! Filtering of a diagram's rows by topic, lane and text.
+
+use hashslot_lab::view::is_news;
+use hashslot_node::Kind;
+use hashslot_sim::event::What;
+use hashslot_sim::{Event, EventKind, World};
+use serde::{Deserialize, Serialize};
+
+use super::{Diagram, Row};
+
+/// The category of an event in a diagram.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Topic {
+    /// The user's steps and the nodes' decisions.
+    Decision,
+    /// Hazards detected by the checker.
+    Hazard,
+    /// Messages between nodes, except heartbeats that change nothing.
+    News,
+    /// Traffic and notes of clients other than the workload.
+    Client,
+    /// Traffic and notes of the workload.
+    Workload,
+    /// Replication traffic.
+    Replication,
+    /// Heartbeats that change nothing.
+    Heartbeat,
+    /// Connection and network events, and facts that are only logged.
+    Detail,
+}
+
+impl Topic {
+    /// All topics with their display names.
+    pub const ALL: [(Topic, &str); 8] = [
+        (Topic::Decision, "decisions"),
+        (Topic::Hazard, "hazards"),
+        (Topic::News, "news"),
+        (Topic::Client, "clients"),
+        (Topic::Workload, "workload"),
+        (Topic::Replication, "replication"),
+        (Topic::Heartbeat, "heartbeats"),
+        (Topic::Detail, "details"),
+    ];
+    /// The topics shown by default.
+    pub const USUAL: [Topic; 4] = [Topic::Decision, Topic::Hazard, Topic::News, Topic::Client];
+
+    pub(super) fn of(event: &Event, world: &World) -> Topic {
+        let of_client = |peer| match world.workload() {
+            Some((actor, _)) if actor == event.id.owner || Some(actor) == peer => Topic::Workload,
+            _ => Topic::Client,
+        };
+        let routine = if event.changed { Topic::News } else { Topic::Heartbeat };
+        let is_node = |actor| world.server(actor).is_some();
+        match &event.kind {
+            EventKind::Hazard(_) => Topic::Hazard,
+            EventKind::Client(_) => of_client(None),
+            EventKind::Sent { what, to: peer, .. }
+            | EventKind::Received { what, from: peer, .. } => match what {
+                What::Bus { kind: Kind::Ping | Kind::Pong, .. } => routine,
+                What::Bus { .. } | What::News(_) => Topic::News,
+                What::Replication { .. } => Topic::Replication,
+                What::Client { .. } if is_node(event.id.owner) && peer.is_some_and(is_node) => {
+                    routine
+                }
+                What::Client { .. } => of_client(*peer),
+                What::End => Topic::Detail,
+            },
+            _ if is_news(event) => Topic::Decision,
+            _ => Topic::Detail,
+        }
+    }
+}
+
+/// The filter that selects the visible rows of a diagram.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Sieve {
+    /// The topics to show.
+    pub topics: Vec<Topic>,
+    /// If set, shows only this lane's events and the other ends of its messages.
+    pub lane: Option<u16>,
+    /// Text that a row's description must contain, ignoring ASCII case.
+    pub words: String,
+}
+
+impl Default for Sieve {
+    fn default() -> Sieve {
+        Sieve { topics: Topic::USUAL.to_vec(), lane: None, words: String::new() }
+    }
+}
+
+impl Sieve {
+    /// Returns the indices of the matching rows. Both ends of a message match, or neither.
+    pub fn rows(&self, diagram: &Diagram) -> Vec<u32> {
+        let words = self.words.trim().to_ascii_lowercase();
+        let has_words =
+            |said: &String| words.is_empty() || said.to_ascii_lowercase().contains(&words);
+        let has_words: Vec<bool> = diagram.sentences.iter().map(has_words).collect();
+        let fits = |row: &Row| {
+            has_words[row.sentence as usize] && self.lane.is_none_or(|lane| lane == row.lane)
+        };
+        let passes = |row: &Row| {
+            self.topics.contains(&row.topic)
+                && (fits(row)
+                    || row.partner.is_some_and(|other| fits(&diagram.rows[other as usize])))
+        };
+        (0..).zip(&diagram.rows).filter(|(_, row)| passes(row)).map(|(place, _)| place).collect()
+    }
+}

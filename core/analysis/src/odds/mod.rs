@@ -1,0 +1,195 @@
+//! The probability of a run's failure over time, and its point of no return.
+//!
+//! The run is replayed from many points in time with different seeds: once with its remaining
+//! steps, and once with everything repaired at that point. The first estimates how likely the
+//! failure was, the second whether it could still be prevented.
+
+pub(crate) mod fork;
+
+use hashslot_base::Span;
+use hashslot_lab::view::{self, Fate};
+use hashslot_sim::{Trace, World};
+use serde::{Deserialize, Serialize};
+
+use crate::{Course, Job, Outcome, Run, Study, Then};
+
+/// The number of times sampled in the first pass. The interval before the point of no return is
+/// then refined into `FINE` parts.
+const MOMENTS: u64 = 20;
+const FINE: u64 = 8;
+/// The probability from which a failure counts as certain.
+const SURE: f64 = 0.95;
+
+/// The study that estimates the probability of a run's failure over time.
+pub struct Odds {
+    run: Run,
+    rounds: u8,
+    asked: usize,
+    report: OddsReport,
+}
+
+/// The results of an odds study so far. Times count from the first step.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+pub struct OddsReport {
+    /// The category of the failure.
+    pub what: String,
+    /// The time of the failure in the original run, in milliseconds.
+    pub happened_at_ms: u64,
+    /// The number of replays from each sampled time.
+    pub tries: u64,
+    /// The sampled times with their probabilities, in ascending order.
+    pub points: Vec<Point>,
+    /// The time from which a repair is too late in at least 95 percent of the replays.
+    pub no_return_ms: Option<u64>,
+}
+
+/// The estimated probability of the failure when replayed from one time.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Point {
+    /// The time after the first step, in milliseconds.
+    pub at_ms: u64,
+    /// The fraction of replays in which the failure occurs.
+    pub share: f64,
+    /// The fraction of replays in which it occurs although everything is repaired at this time.
+    pub share_repaired: f64,
+}
+
+impl Odds {
+    /// Creates a study with `tries` replays from each sampled time.
+    pub fn new(run: Run, tries: u64) -> Odds {
+        Odds { run, rounds: 0, asked: 0, report: OddsReport { tries, ..OddsReport::default() } }
+    }
+
+    /// The results so far.
+    pub fn report(&self) -> &OddsReport {
+        &self.report
+    }
+
+    /// Returns jobs for `parts` evenly spaced times in a range, skipping those already sampled.
+    fn weigh(&mut self, from_ms: u64, to_ms: u64, parts: u64) -> Vec<Job> {
+        let mut moments: Vec<u64> =
+            (0..parts).map(|part| from_ms + (to_ms - from_ms) * part / parts).collect();
+        moments.dedup();
+        moments.retain(|&at_ms| self.report.points.iter().all(|point| point.at_ms != at_ms));
+        self.asked += moments.len();
+        let tries = self.report.tries;
+        moments
+            .into_iter()
+            .map(|at_ms| Job::Weigh { run: self.run.clone(), at: Span::from_millis(at_ms), tries })
+            .collect()
+    }
+}
+
+impl Study for Odds {
+    fn round(&mut self) -> Vec<Job> {
+        self.rounds += 1;
+        let OddsReport { happened_at_ms, no_return_ms, .. } = self.report;
+        let unsure = self.report.points.iter().rfind(|point| point.share_repaired < SURE);
+        match (self.rounds, unsure) {
+            (1, _) => vec![Job::Outline(self.run.clone())],
+            (2, _) => self.weigh(0, happened_at_ms, MOMENTS),
+            (3, Some(last)) => self.weigh(last.at_ms, no_return_ms.unwrap_or(happened_at_ms), FINE),
+            _ => Vec::new(),
+        }
+    }
+
+    fn take(&mut self, outcome: Outcome) {
+        let report = &mut self.report;
+        match outcome {
+            Outcome::Outlined { what, after } => {
+                (report.what, report.happened_at_ms) = (what, after.millis())
+            }
+            Outcome::Weighed(point) => {
+                report
+                    .points
+                    .insert(report.points.partition_point(|it| it.at_ms < point.at_ms), point);
+                let sure = report.points.iter().rev().take_while(|it| it.share_repaired >= SURE);
+                report.no_return_ms = sure.last().map(|point| point.at_ms);
+            }
+            _ => {}
+        }
+    }
+
+    fn progress(&self) -> String {
+        match self.asked {
+            0 => "playing the run".to_owned(),
+            asked => format!("{} of {asked} moments", self.report.points.len()),
+        }
+    }
+}
+
+impl OddsReport {
+    /// Describes the point of no return in one sentence.
+    pub fn verdict(&self) -> String {
+        match self.no_return_ms {
+            Some(0) => "Even at the first moment, no repair would have prevented it.".to_owned(),
+            Some(at_ms) => format!(
+                "The point of no return: from {:.2} s on, a repair comes too late.",
+                at_ms as f64 / 1_000.0
+            ),
+            None => "At each moment that was tried, a repair could still prevent it.".to_owned(),
+        }
+    }
+
+    /// Describes the failure's probability from the start in one sentence; `None` before the first
+    /// result.
+    pub fn likelihood(&self) -> Option<String> {
+        let share = self.points.first()?.share;
+        let [from, to] = self.interval(share).map(|share| share * 100.0);
+        let (count, tries) = (share * self.tries as f64, self.tries);
+        Some(format!(
+            "With the same steps, it happens in {count:.0} of {tries} runs (95 % interval: \
+             {from:.0} to {to:.0} %)."
+        ))
+    }
+
+    /// Returns the 95 percent confidence interval for a measured fraction (Wilson 1927).
+    pub fn interval(&self, share: f64) -> [f64; 2] {
+        let weight = 1.96 * 1.96 / self.tries as f64;
+        let half = (weight * share * (1.0 - share) + weight * weight / 4.0).sqrt();
+        [-half, half].map(|off| ((share + weight / 2.0 + off) / (1.0 + weight)).clamp(0.0, 1.0))
+    }
+
+    /// Formats the results as CSV, one line per sampled time.
+    pub fn csv(&self) -> String {
+        let line = |it: &Point| {
+            format!("{},{},{},{}\n", it.at_ms, self.tries, it.share, it.share_repaired)
+        };
+        "at_ms,tries,share,share_repaired\n".to_owned()
+            + &self.points.iter().map(line).collect::<String>()
+    }
+}
+
+impl Point {
+    pub(super) fn of(course: &Course, at: Span, tries: u64) -> Point {
+        let fork = &course.forks(&[course.begins() + at])[0];
+        let share = |then| {
+            (1..=tries).filter(|&fate| course.happens(fork, then, fate)).count() as f64
+                / tries as f64
+        };
+        Point {
+            at_ms: at.millis(),
+            share: share(Then::AsBefore),
+            share_repaired: share(Then::Repaired),
+        }
+    }
+}
+
+pub(super) fn course(run: &Run) -> Result<Course, String> {
+    const NOTHING: &str = "nothing goes wrong in this run that hashslot names, such as a lost \
+                           write: let hashslot find such a run first";
+    let session = run.of_steps()?;
+    let (begin, trace) = (World::formed(session.setup().clone()), session.trace());
+    Course::new(begin.clone(), trace)
+        .or_else(|| {
+            Course::checked(begin, (trace, session.ends_at()), "write lost", has_lost_write)
+        })
+        .ok_or_else(|| NOTHING.to_owned())
+}
+
+/// Returns whether a write of a scripted client is lost. The world's hazards cover only the
+/// workload.
+fn has_lost_write(world: &World, trace: &Trace) -> bool {
+    let writes = view::own_writes(world, trace, &view::stage(world), trace.len());
+    writes.iter().any(|write| matches!(write.fate, Fate::Lost { .. }))
+}

@@ -1,0 +1,64 @@
+//! A saved run, as the text from which a study replays it.
+
+use std::sync::Arc;
+
+use hashslot_lab::{Answer, Ask, Lab, Request};
+use hashslot_sim::session::{Budget, Entry, Loader, Progress};
+use hashslot_sim::{Level, Session};
+use serde::{Deserialize, Serialize};
+
+/// The text of a saved run; clones share it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Run(Arc<str>);
+
+impl Run {
+    /// Wraps the output of [`Session::save`].
+    pub fn new(text: &str) -> Run {
+        Run(text.into())
+    }
+
+    /// Replays the run with a full trace. For a long run, only the end of the trace is retained.
+    pub(super) fn with_messages(&self) -> Result<Session, String> {
+        self.play(Level::Full)
+    }
+
+    /// Replays the run without recording traffic.
+    pub(super) fn with_facts(&self) -> Result<Session, String> {
+        self.play(Level::Facts)
+    }
+
+    /// Replays the run for a study that repeats its steps. Fails if external clients took part or
+    /// events were discarded.
+    pub(super) fn of_steps(&self) -> Result<Session, String> {
+        let session = self.with_facts()?;
+        if session.branch().script().iter().any(|entry| matches!(entry, Entry::Outside(..))) {
+            return Err("real clients took part in this run, and hashslot cannot act for them: \
+                        use a run with `$ workload`"
+                .to_owned());
+        }
+        if session.trace().start() > 0 {
+            return Err("this run has too many events: use a shorter one".to_owned());
+        }
+        Ok(session)
+    }
+
+    fn play(&self, level: Level) -> Result<Session, String> {
+        let loader = Loader::new(&self.0, level, Budget::default(), Session::node_time_max);
+        let mut loader = loader.map_err(|error| error.to_string())?;
+        while let Progress::Left(_) = loader.play_some().map_err(|error| error.to_string())? {}
+        Ok(loader.into_session())
+    }
+}
+
+/// Returns the URL fragment that opens a lesson or a saved run, or the reason it cannot be opened.
+pub fn link_to(file: &str, source: &str) -> Result<String, String> {
+    let mut lab = Lab::new();
+    let mut answer = |ask| lab.handle(Request { id: 0, ask }).pop().map(|response| response.answer);
+    let opened = answer(Ask::OpenText { file: file.to_owned(), source: source.to_owned() });
+    match (opened, answer(Ask::Link)) {
+        (_, Some(Answer::Link { text })) => Ok(text),
+        (Some(Answer::Refused { hint }), _)
+        | (Some(Answer::Opened { .. }), Some(Answer::Refused { hint })) => Err(hint),
+        _ => Err("this lesson does not open: look at it with `hashslot serve`".to_owned()),
+    }
+}

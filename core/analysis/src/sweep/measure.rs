@@ -1,0 +1,132 @@
+//! Measuring the cost of a scenario to clients, one seed at a time.
+
+use hashslot_base::{SLOT_COUNT, SlotSet, Span, Time};
+use hashslot_node::{Fact, Health};
+use hashslot_sim::checker::hazard::Hazard;
+use hashslot_sim::client::ClientNote;
+use hashslot_sim::event::What;
+use hashslot_sim::step::Step;
+use hashslot_sim::{EventKind, Level, Setup, Trace, Waited, World};
+
+/// The intervals for sampling slot coverage: while all slots are served, and while some are not.
+const LOOKS: [Span; 2] = [Span::from_millis(100), Span::from_millis(10)];
+
+/// The measurements of one run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct Cost {
+    /// The time from the first step to the first promotion; `None` if there was none.
+    pub failover: Option<Span>,
+    /// The total time during which some slot had no master accepting writes.
+    pub unserved: Span,
+    /// The number of acknowledged writes that were lost.
+    pub writes_lost: u32,
+    /// The number of workload commands that failed or got no reply.
+    pub errors: u32,
+    /// The number of redirects that clients followed.
+    pub redirects: u32,
+    /// The number of messages sent on the cluster bus.
+    pub bus_messages: u32,
+}
+
+/// Applies `steps` to a new cluster under a workload, and measures it for `watch` from the first
+/// step. Fails if the cluster does not form or a step is rejected.
+pub fn measure(
+    setup: &Setup,
+    rate_per_second: u32,
+    steps: &[Step],
+    watch: Span,
+) -> Result<Cost, String> {
+    /// The warm-up time of the workload, so that replicas have a stream to lag behind.
+    const BEFORE: Span = Span::from_secs(3);
+    const KEYS: u32 = 100;
+    let mut world = World::try_formed(setup.clone()).ok_or("no cluster forms")?;
+    let mut trace = Trace::new(Level::Full);
+    world.apply(&Step::Workload { rate_per_second, keys: KEYS }, &mut trace);
+    world.run_for(BEFORE, &mut trace);
+    let (begun, known) = (world.now(), trace.len());
+    let mut watched = Watched { world, trace, begun, known, cost: Cost::default() };
+    for step in steps {
+        watched.follow(step)?;
+    }
+    watched.follow(&Step::Run((begun + watch).since(watched.world.now())))?;
+    Ok(watched.cost)
+}
+
+/// A cluster under measurement, and its cost since the first step.
+struct Watched {
+    world: World,
+    trace: Trace,
+    begun: Time,
+    /// The number of trace events already counted.
+    known: usize,
+    cost: Cost,
+}
+
+impl Watched {
+    /// Applies a step and measures the cluster until the step completes.
+    fn follow(&mut self, step: &Step) -> Result<(), String> {
+        let step = self.world.begin(step, &mut self.trace);
+        let [seldom, often] = LOOKS;
+        loop {
+            let (from, is_served) = (self.world.now(), is_served(&self.world));
+            let stop = from + if is_served { seldom } else { often };
+            let waited = self.world.wait(&step, stop, &mut self.trace);
+            if !is_served {
+                self.cost.unserved = self.cost.unserved + self.world.now().since(from);
+            }
+            self.count_events()?;
+            if waited == Waited::ToTheEnd {
+                return Ok(());
+            }
+        }
+    }
+
+    fn count_events(&mut self) -> Result<(), String> {
+        for event in self.trace.from(self.known) {
+            if let EventKind::Refused(hint) = &event.kind {
+                return Err(hint.to_string());
+            }
+            self.cost.count(self.begun, event.at, &event.kind);
+        }
+        self.known = self.trace.len();
+        self.trace.fit(0);
+        Ok(())
+    }
+}
+
+impl Cost {
+    fn count(&mut self, begun: Time, at: Time, event: &EventKind) {
+        match event {
+            EventKind::Fact(fact) if matches!(**fact, Fact::BecameMaster { .. }) => {
+                self.failover = self.failover.or(Some(at.since(begun)));
+            }
+            EventKind::Hazard(hazard) if matches!(**hazard, Hazard::WriteLost { .. }) => {
+                self.writes_lost += 1;
+            }
+            EventKind::Sent { what: What::Bus { .. } | What::News(_), .. } => {
+                self.bus_messages += 1
+            }
+            EventKind::Client(note) => match &**note {
+                ClientNote::Redirected { .. } => self.redirects += 1,
+                ClientNote::NotAcknowledged { .. } => self.errors += 1,
+                _ => {}
+            },
+            _ => {}
+        }
+    }
+}
+
+/// Returns whether every slot has a running master that accepts writes.
+fn is_served(world: &World) -> bool {
+    let takes_writes = |node: &hashslot_node::Node| node.is_master() && node.health() == Health::Ok;
+    let running = world.servers().filter(|(_, _, server)| server.is_running());
+    let masters: Vec<&SlotSet> = running
+        .filter(|(_, _, server)| takes_writes(&server.node))
+        .map(|(_, _, server)| server.node.own_slots())
+        .collect();
+    let count: u32 = masters.iter().map(|slots| u32::from(slots.len())).sum();
+    let all = u32::from(SLOT_COUNT);
+    // Two masters may temporarily claim the same slot.
+    let union = || masters.iter().flat_map(|slots| slots.iter()).collect::<SlotSet>().len();
+    count == all || count > all && union() == SLOT_COUNT
+}

@@ -1,0 +1,34 @@
+//! Base types shared by the whole crate: time, RNG, ids, hash slots, digests and argument quoting.
+
+mod cjk;
+#[doc(hidden)]
+pub mod compat;
+mod conn_map;
+mod digest;
+mod document;
+mod id;
+mod layer;
+mod name_map;
+mod normalize_input;
+mod quote;
+mod rng;
+mod slot;
+mod text;
+mod time;
+
+pub use cjk::{is_cjk, narrow, narrowed};
+pub use conn_map::ByConn;
+pub use digest::Digest;
+pub use document::{Document, Form, Unreadable};
+pub use id::{ActorId, Addr, ConnId, EventId, NodeId};
+pub use layer::{Layer, Layers};
+pub use name_map::ByName;
+pub use normalize_input::Typed;
+pub use quote::{
+    QuoteError, QuoteProblem, Word, escape_arg, push_quoted, quote_arg, split_args, split_bytes,
+    split_words,
+};
+pub use rng::Dice;
+pub use slot::{SLOT_COUNT, Slot, SlotRange, SlotSet, hash_tag, slot_of_key};
+pub use text::{TextError, nearest};
+pub use time::{ParseSpanError, Span, Time};

@@ -1,0 +1,226 @@
+//! Goal attempts: runs that fork at the start of a goal.
+//!
+//! A learner tries something, rewinds, and tries something else. So no counters are kept: the cost
+//! is computed from the steps and output in the run's trace, up to the displayed time. Rewinding
+//! therefore refunds the budget.
+//!
+//! A required state may hold only briefly and be gone when a step finishes. So the world is polled
+//! ten times per simulated second, as one would poll a real cluster.
+
+use std::ops::ControlFlow;
+
+use hashslot_base::{Span, Time};
+use hashslot_sim::World;
+use hashslot_sim::client::ClientNote;
+use hashslot_sim::condition::Condition;
+use hashslot_sim::event::EventKind;
+use hashslot_sim::session::{Branch, Session};
+use hashslot_sim::step::{ClientName, Line, Port, Step};
+use serde::{Deserialize, Serialize};
+
+use crate::lesson::{Goal, Wanted, What};
+use crate::transcript::lines_of;
+
+/// The interval at which conditions are polled.
+const GLANCE: Span = Span::from_millis(100);
+
+/// The status of a goal condition at the displayed time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Check {
+    /// Not met.
+    Open,
+    /// The state has held for this long, which is not yet long enough.
+    Holding(Span),
+    /// Met.
+    Met,
+    /// The state ended after this long, before the required duration.
+    Broken(Span),
+}
+
+/// An executed step of an attempt, with its output.
+struct Done<'a> {
+    step: &'a Step,
+    printed: Vec<String>,
+    /// The node that gave the final reply.
+    answered_by: Option<Port>,
+}
+
+impl Done<'_> {
+    /// Whether this step satisfies a reply condition. A condition that names a node's prompt also
+    /// accepts that node's reply to `redis-cli -c`.
+    fn answers(&self, wanted: &Wanted) -> bool {
+        let as_plain = match (self.step, self.answered_by) {
+            (Step::Command { client: ClientName::Cli, args, ids }, Some(port)) => {
+                let (args, ids) = (args.clone(), ids.clone());
+                Some(Step::Command { client: ClientName::Node(port), args, ids })
+            }
+            _ => None,
+        };
+        [self.step].into_iter().chain(&as_plain).any(|it| wanted.is_answered_by(it, &self.printed))
+    }
+}
+
+/// A run in which the learner tries to reach a goal.
+pub(super) struct Attempt<'a> {
+    session: &'a Session,
+    goal: &'a Goal,
+    /// The branch that the goal interrupted; all attempts start at its end.
+    before: &'a Branch,
+}
+
+impl<'a> Attempt<'a> {
+    /// Returns the current branch as an attempt; `None` if it does not start at the end of branch
+    /// `before`.
+    pub fn of(session: &'a Session, goal: &'a Goal, before: usize) -> Option<Attempt<'a>> {
+        let branches = session.branches();
+        let attempt = Attempt { session, goal, before: branches.get(before)? };
+        if session.current() == before {
+            return session.is_at_end().then_some(attempt);
+        }
+        let mut number = session.current();
+        let forked_at = loop {
+            match branches.get(number)?.from()? {
+                (from, at) if from == before => break at,
+                (from, _) => number = from,
+            }
+        };
+        let last = attempt.begins().checked_sub(1);
+        let last = |branch: &'a Branch| last.and_then(|last| branch.trace().get(last));
+        let is_same = last(session.branch()) == last(attempt.before);
+        (forked_at >= attempt.before.ends_at() && is_same).then_some(attempt)
+    }
+
+    /// The trace position of the attempt's first event.
+    fn begins(&self) -> usize {
+        self.before.trace().len()
+    }
+
+    /// Returns the steps up to the displayed time, each with its output.
+    fn steps(&self) -> Vec<Done<'a>> {
+        let (session, begins) = (self.session, self.begins());
+        let count = session.position().saturating_sub(begins);
+        let mut steps: Vec<Done> = Vec::new();
+        for event in session.trace().from(begins).take(count) {
+            if let EventKind::Step(step) = &event.kind {
+                steps.push(Done { step, printed: Vec::new(), answered_by: None });
+            } else if let Some(done) = steps.last_mut() {
+                done.printed.extend(lines_of(session.world(), event));
+                if let EventKind::Client(note) = &event.kind
+                    && let ClientNote::Answered { node, .. } = &**note
+                {
+                    done.answered_by = Port::new(node.port());
+                }
+            }
+        }
+        steps
+    }
+
+    /// The cost of the steps up to the displayed time.
+    pub fn spent(&self) -> u32 {
+        self.steps().iter().map(|done| self.goal.cost(done.step, &done.printed)).sum()
+    }
+
+    /// Returns an error message and help text if the goal does not allow `line` now.
+    pub fn refusal(&self, line: &Line) -> Option<(String, String)> {
+        self.goal.refusal(line, self.spent())
+    }
+
+    /// Returns the conditions that are unmet at the end of the run; empty if all of them held
+    /// together at some instant from `since` on.
+    pub fn missing(&self, since: Time) -> Vec<&'a Wanted> {
+        let steps = self.steps();
+        let is_missing = |it: &&Wanted| {
+            let is_answer = matches!(it.what, What::Answer { .. });
+            is_answer && !steps.iter().any(|done| done.answers(it))
+        };
+        let answers = self.goal.wanted.iter().filter(is_missing);
+        answers.chain(self.untrue(since)).collect()
+    }
+
+    /// Returns the status of each condition at the displayed time.
+    pub fn checks(&self) -> Vec<Check> {
+        let steps = self.steps();
+        let met = |is_met: bool| if is_met { Check::Met } else { Check::Open };
+        let check = |wanted: &Wanted| match &wanted.what {
+            What::Answer { .. } => met(steps.iter().any(|done| done.answers(wanted))),
+            What::State { condition, held: Span::ZERO } => {
+                met(self.session.world().holds(condition))
+            }
+            What::State { condition, held } => self.lasting(condition, *held),
+        };
+        self.goal.wanted.iter().map(check).collect()
+    }
+
+    /// Returns the status of a condition that must hold for `held`. Looks back at most four times
+    /// that long.
+    fn lasting(&self, condition: &Condition, held: Span) -> Check {
+        let (start, now) = (self.before.ends_at(), self.session.now());
+        let skipped = now.since(start).micros().saturating_sub(4 * held.micros());
+        let (mut since, mut check) = (None, Check::Open);
+        let mut look = |world: &World| {
+            let lasted = |since: Time| world.now().since(since);
+            check = match (world.holds(condition), since) {
+                (true, _) if lasted(*since.get_or_insert(world.now())) >= held => Check::Met,
+                (true, _) => Check::Holding(since.map_or(Span::ZERO, lasted)),
+                (false, Some(began)) if check != Check::Met => Check::Broken(lasted(began)),
+                (false, _) => check,
+            };
+            since = since.filter(|_| world.holds(condition));
+        };
+        self.session.watch(start + Span::from_micros(skipped), GLANCE, |world| {
+            if world.now() >= now {
+                return ControlFlow::Break(());
+            }
+            look(world);
+            ControlFlow::Continue(())
+        });
+        look(self.session.world());
+        check
+    }
+
+    /// Returns the state conditions that are unmet, in the sense of [`Attempt::missing`].
+    fn untrue(&self, since: Time) -> Vec<&'a Wanted> {
+        let mut states: Vec<State> = self.goal.wanted.iter().filter_map(State::of).collect();
+        let Some(longest) = states.iter().map(|state| state.held).max() else { return Vec::new() };
+        let start = self.before.ends_at();
+        let passed = since.since(start).micros().saturating_sub(longest.micros());
+        let mut untrue = Vec::new();
+        self.session.watch(start + Span::from_micros(passed), GLANCE, |world| {
+            let states = states.iter_mut();
+            untrue = states.filter_map(|it| (!it.holds(world)).then_some(it.wanted)).collect();
+            match untrue.is_empty() && world.now() >= since {
+                true => ControlFlow::Break(()),
+                false => ControlFlow::Continue(()),
+            }
+        });
+        untrue
+    }
+}
+
+/// Tracks one state condition while the world is polled.
+struct State<'a> {
+    wanted: &'a Wanted,
+    condition: &'a Condition,
+    held: Span,
+    true_since: Option<Time>,
+}
+
+impl State<'_> {
+    fn of(wanted: &Wanted) -> Option<State<'_>> {
+        match &wanted.what {
+            What::State { condition, held } => {
+                Some(State { wanted, condition, held: *held, true_since: None })
+            }
+            What::Answer { .. } => None,
+        }
+    }
+
+    /// Whether the condition holds and has held for the required duration.
+    fn holds(&mut self, world: &World) -> bool {
+        if !world.holds(self.condition) {
+            self.true_since = None;
+            return false;
+        }
+        world.now().since(*self.true_since.get_or_insert(world.now())) >= self.held
+    }
+}

@@ -1,0 +1,182 @@
+//! The built-in lessons, in their current and previously released versions.
+//!
+//! Links and saved browser progress hold a lesson's id, checksum and actions, not its text.
+//! Replaying the actions on a different text would give a different result, so released texts are
+//! kept, and a learner who began an older version resumes that version.
+//!
+//! In the browser the texts are not embedded: they are served next to the web app and fetched on
+//! demand.
+
+use std::borrow::Cow;
+
+use hashslot_base::Digest;
+use hashslot_lessons::{CURRENT, RELEASED, Text};
+
+use crate::lesson::FrontMatter;
+use crate::response::Shelved;
+
+/// One version of a built-in lesson.
+pub struct Shelf {
+    /// The lesson's id, as used in commands and links.
+    pub id: &'static str,
+    /// The lesson's file name, which starts with its number.
+    pub file: &'static str,
+    /// The lesson's text; empty in the browser, where it is fetched on demand.
+    pub source: &'static str,
+    /// The start of the text, with the front matter.
+    front: &'static str,
+    /// The checksum of the text.
+    sum: &'static str,
+    /// The path from which the web app fetches the text.
+    path: &'static str,
+}
+
+/// A function that fetches a lesson's text by path.
+pub type Fetch = fn(&str) -> Option<String>;
+
+/// The current built-in lessons, sorted by number.
+pub const SHELF: &[Shelf] = &index::<{ CURRENT.len() }>(CURRENT);
+
+/// Previously released versions that differ from the current ones.
+const EARLIER: &[Shelf] = &index::<{ RELEASED.len() }>(RELEASED);
+
+/// Converts the `N` texts of `hashslot-lessons` at compile time.
+const fn index<const N: usize>(texts: &[Text]) -> [Shelf; N] {
+    const EMPTY: Shelf = Shelf { id: "", file: "", source: "", front: "", sum: "", path: "" };
+    let mut lessons = [EMPTY; N];
+    let mut at = 0;
+    while at < N {
+        let Text { id, file, source, front, sum, path, .. } = texts[at];
+        lessons[at] = Shelf { id, file, source, front, sum, path };
+        at += 1;
+    }
+    lessons
+}
+
+/// Finds the version of lesson `id` with checksum `sum`, or else the current version.
+pub(super) fn shelved_as(id: &str, sum: &str) -> Option<&'static Shelf> {
+    let mut all = SHELF.iter().chain(EARLIER).filter(|shelved| shelved.id == id);
+    let same = all.find(|shelved| shelved.sum == sum);
+    same.or_else(|| SHELF.iter().find(|shelved| shelved.id == id))
+}
+
+/// Returns the checksum that identifies a text in links.
+fn sum_of(text: &str) -> String {
+    let mut digest = Digest::new();
+    digest.bytes(text.as_bytes());
+    format!("{:08x}", digest.value() as u32)
+}
+
+impl Shelf {
+    /// Finds a lesson by id, file name or number (`8`, `08`).
+    pub fn find(name: &str) -> Option<&'static Shelf> {
+        SHELF.iter().find(|shelved| {
+            let number = name.parse::<u16>().ok();
+            shelved.id == name || shelved.file == name || number == Some(shelved.number())
+        })
+    }
+
+    /// Finds the lesson that a relative link points to, such as `08-a-master-dies.md`, optionally
+    /// with a directory or a `#` fragment.
+    pub fn linked(target: &str) -> Option<&'static Shelf> {
+        let path = target.split(['#', '?']).next().unwrap_or(target);
+        let is_elsewhere = path.contains(':') || path.starts_with("//");
+        let file = path.rsplit('/').next().filter(|_| !is_elsewhere)?;
+        SHELF
+            .iter()
+            .find(|shelved| shelved.file == file || file.strip_suffix(".md") == Some(shelved.id))
+    }
+
+    /// The lesson's number, from its file name.
+    pub fn number(&self) -> u16 {
+        let digits = self.file.split('-').next().and_then(|digits| digits.parse().ok());
+        digits.expect("the file of a lesson begins with its number")
+    }
+
+    /// The checksum of the lesson's text.
+    pub fn sum(&self) -> String {
+        self.sum.to_owned()
+    }
+
+    /// Returns the text, fetching it if it is not embedded. `None` if the fetch fails or the
+    /// checksum differs.
+    pub(super) fn text(&self, fetch: Option<Fetch>) -> Option<Cow<'static, str>> {
+        if !self.source.is_empty() {
+            return Some(self.source.into());
+        }
+        fetch?(self.path).filter(|text| sum_of(text) == self.sum).map(Cow::Owned)
+    }
+
+    /// Returns the lesson's index entry.
+    pub fn describe(&self) -> Shelved {
+        let front = FrontMatter::parse(self.front).expect("a test plays every lesson on the shelf");
+        Shelved {
+            id: self.id.to_owned(),
+            title: front.title,
+            about: front.about,
+            minutes: front.minutes,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lessons_stand_in_the_order_of_the_course_and_are_found_by_number() {
+        assert!(SHELF.is_sorted_by_key(Shelf::number));
+        for shelved in SHELF {
+            let number = shelved.number();
+            let found = |name: &str| Shelf::find(name).map(|found| found.id);
+            assert_eq!(found(&number.to_string()), Some(shelved.id));
+            assert_eq!(found(&format!("{number:02}")), Some(shelved.id));
+            assert_eq!(found(shelved.file), Some(shelved.id));
+        }
+        assert!(Shelf::find("").is_none());
+    }
+
+    #[test]
+    fn a_lesson_is_found_by_its_checksum_and_else_as_it_is_today() {
+        assert!(!EARLIER.is_empty());
+        for released in EARLIER {
+            let found = shelved_as(released.id, released.sum).expect("it was released");
+            assert_eq!(found.source, released.source);
+            let today = shelved_as(released.id, "00000000").expect("it is shipped still");
+            assert!(SHELF.iter().any(|shelved| shelved.source == today.source));
+        }
+        assert!(shelved_as("no-such", "00000000").is_none());
+    }
+
+    #[test]
+    fn a_text_that_lies_elsewhere_is_fetched_and_must_be_the_right_one() {
+        for shelved in SHELF.iter().chain(EARLIER) {
+            assert_eq!(shelved.sum, sum_of(shelved.source), "{}", shelved.path);
+            assert!(shelved.source.starts_with(shelved.front));
+        }
+        let bare = || Shelf { source: "", ..SHELF[0] };
+        assert_eq!(
+            bare().text(Some(|_| Some(SHELF[0].source.to_owned()))).unwrap(),
+            SHELF[0].source
+        );
+        assert!(bare().text(Some(|_| Some(SHELF[1].source.to_owned()))).is_none());
+        assert!(bare().text(Some(|_| None)).is_none() && bare().text(None).is_none());
+    }
+
+    #[test]
+    fn links_between_files_of_lessons_lead_to_lessons() {
+        let linked = |target: &str| Shelf::linked(target).map(|shelved| shelved.id);
+        for target in [
+            "08-a-master-dies.md",
+            "./08-a-master-dies.md",
+            "../en/08-a-master-dies.md#the-vote",
+            "a-master-dies.md",
+        ] {
+            assert_eq!(linked(target), Some("a-master-dies"), "{target}");
+        }
+        for other in ["https://redis.io/08-a-master-dies.md", "my-lesson.md", "../GLOSSARY.md", ""]
+        {
+            assert_eq!(linked(other), None, "{other}");
+        }
+    }
+}

@@ -1,0 +1,44 @@
+//! The front matter key `config`: a redis.conf for every node.
+
+use hashslot_base::Span;
+use hashslot_node::{Config, Switch};
+
+use super::diagnostic::Findings;
+use super::front_matter::{FrontMatter, Stage};
+use super::settings::Placed;
+
+/// Validates the `config` text, applies its `cluster-node-timeout` to `stage`, and returns the
+/// text.
+pub(super) fn read(
+    text: Option<Placed<String>>,
+    stage: Option<&mut Stage>,
+    findings: &mut Findings,
+) -> String {
+    let Some((text, stage)) = text.zip(stage) else { return String::new() };
+    let mut config = Config { node_timeout_ms: stage.node_timeout.millis(), ..Config::default() };
+    match config.load(&text.value) {
+        Ok(_) => stage.node_timeout = Span::from_millis(config.node_timeout_ms),
+        Err(error) => {
+            let key = findings.lines().iter().position(|line| line.starts_with("config"));
+            let line = key.unwrap_or_default() + 1 + error.line;
+            findings.add_line(line, "this line of `config` cannot be used", &error.message);
+        }
+    }
+    text.value
+}
+
+impl FrontMatter {
+    /// Applies [`FrontMatter::config`] to `config` and returns the directives that have no effect.
+    pub fn configure(&self, config: &mut Config) -> Vec<String> {
+        config.load(&self.config).unwrap_or_default()
+    }
+
+    /// Returns a note listing the `config` directives that have no effect, if there are any.
+    pub fn config_note(&self) -> Option<String> {
+        let mut config = Config::default();
+        if self.cluster.is_standalone || self.cluster.sentinels > 0 {
+            config.cluster_enabled = Switch::No;
+        }
+        Config::note_on(&self.configure(&mut config))
+    }
+}

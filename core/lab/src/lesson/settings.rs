@@ -1,0 +1,363 @@
+//! YAML settings: keys with scalar or nested values, each with its source position.
+//!
+//! Front matter needs only a small subset of YAML. `granit-parser` parses the syntax and reports
+//! positions; this module turns its events into a tree of bounded depth and size. Lists are
+//! rejected, as are anchors, aliases, tags, directives and a second document.
+
+use granit_parser::{Event, Marker, Parser, ScalarStyle, ScanError, StrInput, options};
+use hashslot_base::{TextError, nearest};
+
+/// A source position: 1-based line and 1-based column in characters.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Place {
+    pub line: usize,
+    pub column: usize,
+}
+
+impl Place {
+    /// The position before the first line.
+    const ABOVE: Place = Place { line: 0, column: 1 };
+
+    fn of(marker: &Marker) -> Place {
+        Place { line: marker.line().max(1), column: marker.col() + 1 }
+    }
+}
+
+/// A value with its source position.
+#[derive(Clone, Debug)]
+pub struct Placed<T> {
+    pub value: T,
+    pub place: Place,
+}
+
+/// An error in the settings, with its line number.
+#[derive(Debug)]
+pub struct Mistake {
+    pub line: usize,
+    pub error: TextError,
+}
+
+impl Mistake {
+    fn new(place: Place, length: usize, message: String, help: impl Into<String>) -> Mistake {
+        let error = TextError::new(place.column, length, message, help);
+        Mistake { line: place.line, error }
+    }
+}
+
+/// The allowed keys, each with an example.
+pub type Keys = &'static [(&'static str, &'static str)];
+
+/// A YAML mapping with validated keys, in source order.
+#[derive(Debug)]
+pub struct Settings {
+    pub place: Place,
+    keys: Keys,
+    entries: Entries,
+}
+
+/// An accessor that parses the value of a key, if it is set.
+type Read<T> = fn(&mut Settings, &str) -> Result<Option<T>, Mistake>;
+
+/// The entries of a mapping; a null value is `None`.
+type Entries = Vec<(Placed<String>, Option<Value>)>;
+
+#[derive(Debug)]
+enum Value {
+    Text(Placed<String>),
+    /// A nested mapping whose keys have not been validated yet.
+    Tree(Placed<Entries>),
+}
+
+/// The maximum nesting depth of mappings.
+const DEPTH_MAX: usize = 4;
+const EVENTS_MAX: usize = 1_000;
+
+/// Parses YAML settings. A key that is not in `keys` is an error.
+pub fn read(text: &str, keys: Keys) -> Result<Settings, Mistake> {
+    let options = options! {
+        disallow_directives: true,
+        emit_unresolved_aliases: true,
+        flow_nesting_limit: DEPTH_MAX,
+        block_nesting_limit: DEPTH_MAX,
+    };
+    let events = Parser::new_from_str_with_options(text, options);
+    let value = Reader { text, events, left: EVENTS_MAX }.document()?;
+    Settings::of(Placed { value, place: Place::ABOVE }, keys)
+}
+
+impl Settings {
+    fn of(tree: Placed<Entries>, keys: Keys) -> Result<Settings, Mistake> {
+        for (index, (key, _)) in tree.value.iter().enumerate() {
+            let (name, length) = (&key.value, key.value.chars().count());
+            if !keys.iter().any(|(known, _)| known == name) {
+                let message = format!("unknown key `{name}`");
+                return Err(Mistake::new(key.place, length, message, key_help(name, keys)));
+            }
+            if tree.value[..index].iter().any(|(before, _)| before.value == *name) {
+                let message = format!("the key `{name}` is written twice");
+                return Err(Mistake::new(key.place, length, message, "keep one of the two"));
+            }
+        }
+        Ok(Settings { place: tree.place, keys, entries: tree.value })
+    }
+
+    /// Takes the string value of `key`, if it is set.
+    pub fn text(&mut self, key: &str) -> Result<Option<Placed<String>>, Mistake> {
+        match self.take(key) {
+            None => Ok(None),
+            Some(Value::Text(text)) => Ok(Some(text)),
+            Some(other) => Err(self.wrong(key, &other, "one text")),
+        }
+    }
+
+    /// Takes the non-negative integer value of `key`, if it is set.
+    pub fn number<T: TryFrom<u64>>(&mut self, key: &str) -> Result<Option<Placed<T>>, Mistake> {
+        let Some(value) = self.take(key) else {
+            return Ok(None);
+        };
+        let needed = match &value {
+            Value::Text(text) => match whole_number(&text.value).map(T::try_from) {
+                Some(Ok(value)) => return Ok(Some(Placed { value, place: text.place })),
+                Some(Err(_)) => "a smaller number",
+                None => "a whole number",
+            },
+            Value::Tree(_) => "a whole number",
+        };
+        Err(self.wrong(key, &value, needed))
+    }
+
+    /// Takes the nested mapping under `key`, if it is set, and validates it against `keys`.
+    pub fn settings(&mut self, key: &str, keys: Keys) -> Result<Option<Settings>, Mistake> {
+        match self.take(key) {
+            None => Ok(None),
+            Some(Value::Tree(tree)) => Settings::of(tree, keys).map(Some),
+            Some(other) => Err(self.wrong(key, &other, "settings of its own")),
+        }
+    }
+
+    /// Takes the value of a required key with `read`; a missing key is an error.
+    pub fn needed<T>(&mut self, key: &str, read: Read<T>) -> Result<T, Mistake> {
+        read(self, key)?.ok_or_else(|| self.missing(key))
+    }
+
+    /// Creates an error that applies to the whole mapping.
+    pub fn mistake(&self, message: &str, help: &str) -> Mistake {
+        Mistake::new(self.place, 1, message.to_owned(), help)
+    }
+
+    pub fn missing(&self, key: &str) -> Mistake {
+        let help = format!("write: {}", self.example(key));
+        match self.entries.iter().find(|(written, _)| written.value == key) {
+            None => {
+                let message = format!("the key `{key}` is missing");
+                Mistake::new(Place::ABOVE, 3, message, help)
+            }
+            Some((written, _)) => {
+                let message = format!("the key `{key}` has no value");
+                Mistake::new(written.place, key.chars().count(), message, help)
+            }
+        }
+    }
+
+    /// Takes the value of `key`; `None` if it is absent or null.
+    fn take(&mut self, key: &str) -> Option<Value> {
+        self.entries.iter_mut().find(|(written, _)| written.value == key)?.1.take()
+    }
+
+    /// Creates the error for a value of the wrong type; `needed` describes the expected one.
+    fn wrong(&self, key: &str, value: &Value, needed: &str) -> Mistake {
+        let help = format!("write: {}", self.example(key));
+        let (place, length, shown) = match value {
+            Value::Text(text) => {
+                (text.place, text.value.chars().count(), format!("`{}`", text.value))
+            }
+            Value::Tree(tree) => (tree.place, 1, "settings".to_owned()),
+        };
+        let message = format!("the key `{key}` needs {needed}, not {shown}");
+        Mistake::new(place, length, message, help)
+    }
+
+    fn example(&self, key: &str) -> &'static str {
+        let row = self.keys.iter().find(|(known, _)| *known == key);
+        row.map_or("the key and its value", |(_, example)| example)
+    }
+}
+
+/// Parses a decimal integer without sign or leading zeros.
+fn whole_number(text: &str) -> Option<u64> {
+    let is_number =
+        text.bytes().all(|byte| byte.is_ascii_digit()) && (text == "0" || !text.starts_with('0'));
+    text.parse().ok().filter(|_| is_number)
+}
+
+fn key_help(found: &str, keys: Keys) -> String {
+    let known = || keys.iter().map(|(known, _)| *known);
+    match nearest(&found.to_lowercase(), known()) {
+        Some(near) => format!("did you mean `{near}`?"),
+        None => format!("the keys are: {}", known().collect::<Vec<_>>().join(", ")),
+    }
+}
+
+/// Builds a tree from YAML parser events.
+struct Reader<'a> {
+    text: &'a str,
+    events: Parser<'a, StrInput<'a>>,
+    /// The number of events still allowed.
+    left: usize,
+}
+
+impl<'a> Reader<'a> {
+    /// Parses the single YAML document. A text without one has no entries.
+    fn document(mut self) -> Result<Entries, Mistake> {
+        let mut entries = None;
+        loop {
+            let (event, place) = self.next()?;
+            match event {
+                Event::StreamStart | Event::DocumentEnd => {}
+                Event::StreamEnd => return Ok(entries.unwrap_or_default()),
+                Event::DocumentStart(..) if entries.is_some() => {
+                    let help = "write all settings in one";
+                    return Err(self.refused(place, "settings begin for a second time", help));
+                }
+                Event::DocumentStart(..) => {
+                    entries = match self.value(1)? {
+                        Some(Value::Tree(tree)) => Some(tree.value),
+                        Some(Value::Text(text)) => return Err(self.no_settings(text.place)),
+                        None => Some(Vec::new()),
+                    };
+                }
+                _ => return Err(self.no_settings(place)),
+            }
+        }
+    }
+
+    /// Parses the next value; `None` if it is null.
+    fn value(&mut self, depth: usize) -> Result<Option<Value>, Mistake> {
+        let (event, place) = self.next()?;
+        let (message, help) = match event {
+            Event::Scalar(text, ScalarStyle::Plain, ..) if is_nothing(&text) => return Ok(None),
+            Event::Scalar(text, ..) => {
+                return Ok(Some(Value::Text(Placed { value: text.into_owned(), place })));
+            }
+            Event::MappingStart(..) if depth <= DEPTH_MAX => {
+                let value = self.entries(depth)?;
+                return Ok(Some(Value::Tree(Placed { value, place })));
+            }
+            Event::MappingStart(..) => {
+                ("this is nested too deeply for a setting", "write one value after the colon")
+            }
+            _ => (
+                "a list is not a setting",
+                "write one value after the colon, in quotes if it is a text",
+            ),
+        };
+        Err(self.refused(place, message, help))
+    }
+
+    /// Parses entries up to the end of the current mapping.
+    fn entries(&mut self, depth: usize) -> Result<Entries, Mistake> {
+        let mut entries = Vec::new();
+        loop {
+            let (event, place) = self.next()?;
+            let key = match event {
+                Event::MappingEnd => return Ok(entries),
+                Event::Scalar(text, ..) => Placed { value: text.into_owned(), place },
+                _ => {
+                    let help = "write the key, a colon and the value, as in minutes: 15";
+                    return Err(self.refused(place, "a key is a word", help));
+                }
+            };
+            entries.push((key, self.value(depth + 1)?));
+        }
+    }
+
+    /// Returns the next event. Rejects anchors, aliases and tags, and enforces the event limit.
+    fn next(&mut self) -> Result<(Event<'a>, Place), Mistake> {
+        let (event, span) = match self.events.next() {
+            Some(Ok(event)) => event,
+            Some(Err(error)) => return Err(self.no_yaml(&error)),
+            None => return Ok((Event::StreamEnd, Place::ABOVE)),
+        };
+        let place = Place::of(&span.start);
+        if self.left == 0 {
+            let help = "keep to the settings that a lesson has";
+            return Err(self.refused(place, "there are too many settings", help));
+        }
+        self.left -= 1;
+        let is_alias = matches!(event, Event::Alias(_) | Event::UnresolvedAlias(_));
+        if is_alias || event.anchor_id().is_some() {
+            let message = "anchors (`&`) and aliases (`*`) have no meaning here";
+            let help = "write the value itself, in quotes if it is a text";
+            return Err(self.refused(place, message, help));
+        }
+        if event.tag().is_some() {
+            let place = span.tag_start.as_ref().map_or(place, Place::of);
+            let message = "tags (`!`) have no meaning here";
+            let help = "write the value alone, in quotes if it is a text";
+            return Err(self.refused(place, message, help));
+        }
+        Ok((event, place))
+    }
+
+    /// Converts a YAML syntax error.
+    fn no_yaml(&self, error: &ScanError) -> Mistake {
+        let message = format!("this is not YAML: {}", error.info());
+        let help = "values with `:`, `#` or quotes must be quoted, as in title: \"...\"";
+        self.refused(Place::of(error.marker()), &message, help)
+    }
+
+    fn no_settings(&self, place: Place) -> Mistake {
+        let help = "write a key, a colon and a value, as in minutes: 15";
+        self.refused(place, "settings are expected here", help)
+    }
+
+    /// Creates an error that spans from `place` to the end of its line.
+    fn refused(&self, place: Place, message: &str, help: &str) -> Mistake {
+        let shown = self.text.lines().nth(place.line.max(1) - 1).unwrap_or("");
+        let length = shown.chars().skip(place.column - 1).count();
+        Mistake::new(place, length, message.to_owned(), help)
+    }
+}
+
+/// Whether a plain scalar is YAML's null.
+fn is_nothing(text: &str) -> bool {
+    matches!(text, "" | "~" | "null" | "Null" | "NULL")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const KEYS: Keys = &[("a", "a: 1"), ("b", "b: { a: 1 }")];
+
+    #[test]
+    fn both_styles_of_yaml_say_the_same() {
+        let flow = "# a comment\na: 'x: y' # another\nb: { a: \"3\", b: null }\n";
+        let block = "\"a\": \"x: y\"\nb:\n  a: 3\n  b: ~\n";
+        for text in [flow, block] {
+            let mut settings = read(text, KEYS).unwrap();
+            assert_eq!(settings.text("a").unwrap().unwrap().value, "x: y");
+            let mut inner = settings.settings("b", KEYS).unwrap().unwrap();
+            assert_eq!(inner.number::<u16>("a").unwrap().unwrap().value, 3);
+            assert!(inner.text("b").unwrap().is_none());
+        }
+    }
+
+    #[test]
+    fn numbers_have_one_spelling() {
+        for text in ["03", "+3", "-3", "3.0", "0x3", "", "18446744073709551616"] {
+            assert_eq!(whole_number(text), None, "{text}");
+        }
+        assert_eq!(whole_number("0"), Some(0));
+    }
+
+    #[test]
+    fn what_grows_is_refused() {
+        let many = "a: 1\n".repeat(5_000);
+        let bombs = ["[", "{a: ", "- ", "&a [*a, ", "? ", "a: &b\n ", "!t "];
+        for text in bombs.iter().map(|bomb| bomb.repeat(20_000)).chain([many]) {
+            let mistake = read(&text, KEYS).unwrap_err();
+            assert!(!mistake.error.help.is_empty(), "{mistake:?}");
+        }
+    }
+}

@@ -1,0 +1,184 @@
+//! A lesson's display settings: its layers, followed keys and actor names.
+//!
+//! If a lesson lists no layers, they are inferred from its steps.
+
+use bytes::Bytes;
+use hashslot_base::{Layer, Layers};
+use hashslot_sim::condition::Condition;
+use hashslot_sim::step::{Line, Step};
+use serde::{Deserialize, Serialize};
+
+use super::diagnostic::Findings;
+use super::front_matter::{names, wrong};
+use super::settings::{Mistake, Placed, Settings};
+use super::{Block, Lesson};
+
+/// The `layers`, `follow` and `names` of the front matter.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Staging {
+    /// The layers shown initially; `None` to infer them from the steps.
+    pub layers: Option<Layers>,
+    /// Keys that are shown before all others.
+    pub follow: Vec<String>,
+    /// Display names, as pairs of a port or client name and its label.
+    pub names: Vec<(String, String)>,
+}
+
+/// The maximum length of a display name, in characters, so that it fits on a card.
+const NAME_MAX: usize = 16;
+
+impl Staging {
+    /// Returns the display name of a node (by port) or a client, if it has one.
+    pub fn name_of(&self, actor: &str) -> Option<&str> {
+        self.names.iter().find(|(known, _)| known == actor).map(|(_, name)| name.as_str())
+    }
+}
+
+pub(super) fn read(settings: &mut Settings, findings: &mut Findings) -> Result<Staging, Mistake> {
+    Ok(Staging {
+        layers: settings.text("layers")?.map(|written| read_layers(&written, findings)),
+        follow: settings.text("follow")?.map(|keys| names(&keys.value)).unwrap_or_default(),
+        names: settings.text("names")?.map(|it| read_names(&it, findings)).unwrap_or_default(),
+    })
+}
+
+fn read_layers(written: &Placed<String>, findings: &mut Findings) -> Layers {
+    let words = names(&written.value);
+    if let Some(unknown) = words.iter().find(|word| Layer::named(word).is_none()) {
+        let help = format!("write some of: {}", Layer::ALL.map(Layer::name).join(", "));
+        wrong(written, &format!("there is no layer `{unknown}`"), &help, findings);
+    }
+    words.iter().filter_map(|word| Layer::named(word)).collect()
+}
+
+fn read_names(written: &Placed<String>, findings: &mut Findings) -> Vec<(String, String)> {
+    let mut pairs = Vec::new();
+    for entry in names(&written.value) {
+        match entry.split_once(['=', '＝']).map(|(actor, name)| (actor.trim(), name.trim())) {
+            Some((_, name)) if name.chars().count() > NAME_MAX => {
+                let help = format!("use at most {NAME_MAX} characters");
+                wrong(written, &format!("the name `{name}` is too long"), &help, findings);
+            }
+            Some((actor, name)) if !actor.is_empty() && !name.is_empty() => {
+                pairs.push((actor.to_owned(), name.to_owned()));
+            }
+            _ => {
+                let help = "write a port or a client, `=`, and its name: `7001 = database`";
+                wrong(written, &format!("`{entry}` names nobody"), help, findings);
+            }
+        }
+    }
+    pairs
+}
+
+/// The default layers when there are no steps to infer them from: a saved run, or a served cluster.
+const WITHOUT_STEPS: [Layer; 4] = [Layer::Keys, Layer::Clients, Layer::Messages, Layer::Opinions];
+
+impl Lesson {
+    /// Returns the layers that the stage shows initially.
+    pub fn layers(&self) -> Layers {
+        if let Some(layers) = self.front.staging.layers {
+            return layers;
+        }
+        let steps: Vec<&Step> = self.blocks.iter().flat_map(steps_of).collect();
+        if steps.is_empty() {
+            return WITHOUT_STEPS.into_iter().collect();
+        }
+        steps.into_iter().flat_map(touched).collect()
+    }
+}
+
+fn steps_of(block: &Block) -> Vec<&Step> {
+    match block {
+        Block::Lab(lab) => (lab.exchanges.iter())
+            .filter_map(|exchange| match &exchange.action {
+                Line::Step(step) => Some(step),
+                Line::Ask(_) => None,
+            })
+            .collect(),
+        Block::Predict(predict) => vec![&predict.step],
+        Block::Goal(goal) => goal.solution.iter().map(|counter| &counter.step).collect(),
+        Block::Prose(_) | Block::Quiz(_) | Block::Look(_) => Vec::new(),
+    }
+}
+
+/// Command and config keywords, with the layer that shows their effect.
+const WORDS: &[(&[&str], Layer)] = &[
+    (&["meet", "forget", "failover", "publish"], Layer::Messages),
+    (&["failover", "sentinel", "count-failure-reports"], Layer::Opinions),
+    (&["wait", "replication", "replicaof", "readonly", "masterauth"], Layer::Replication),
+    (&["save", "bgsave", "bgrewriteaof", "appendonly", "appendfsync"], Layer::Disk),
+    (&["maxmemory", "maxmemory-policy", "memory"], Layer::Memory),
+    (&["subscribe", "ssubscribe", "psubscribe", "xgroup", "xreadgroup"], Layer::Channels),
+];
+
+fn touched(step: &Step) -> Vec<Layer> {
+    match step {
+        Step::Command { args, .. } => touched_by_command(args),
+        Step::Config { name, .. } => of_word(name.to_string().as_bytes()).collect(),
+        Step::Client { .. } => vec![Layer::Clients],
+        Step::Workload { .. } => vec![Layer::Clients, Layer::Keys],
+        Step::RunUntil { condition: Condition::Knows { .. }, .. } => vec![Layer::Messages],
+        Step::Kill(_)
+        | Step::Crash(_)
+        | Step::Pause(_)
+        | Step::Cut { .. }
+        | Step::Partition(_)
+        | Step::Drop { .. } => vec![Layer::Opinions, Layer::Messages],
+        _ => Vec::new(),
+    }
+}
+
+fn touched_by_command(args: &[Bytes]) -> Vec<Layer> {
+    let has_keys =
+        hashslot_node::spec_of(args).is_some_and(|spec| spec.keys_of(args).next().is_some());
+    // The arguments of a command with keys are user data, not keywords.
+    let words = args.iter().take(if has_keys { 1 } else { 3 });
+    let keys = has_keys.then_some(Layer::Keys);
+    words.flat_map(|word| of_word(word)).chain(keys).chain([Layer::Clients]).collect()
+}
+
+fn of_word(word: &[u8]) -> impl Iterator<Item = Layer> + use<> {
+    let is_listed =
+        |words: &[&str]| words.iter().any(|it| word.eq_ignore_ascii_case(it.as_bytes()));
+    let rows = WORDS.iter().filter(|(words, _)| is_listed(words));
+    rows.map(|&(_, layer)| layer).collect::<Layers>().iter()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn lesson(front: &str, steps: &str) -> Result<Lesson, String> {
+        let source = format!(
+            "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 1\nmisconception: M\n\
+             cluster: {{ masters: 3 }}\n{front}\n---\n\n```lab\n{steps}\n```\n"
+        );
+        Lesson::parse("t.md", &source).map_err(|found| format!("{found:?}"))
+    }
+
+    fn layers(front: &str, steps: &str) -> Vec<&'static str> {
+        lesson(front, steps).unwrap().layers().iter().map(Layer::name).collect()
+    }
+
+    #[test]
+    fn layers_are_inferred_from_the_steps() {
+        assert_eq!(layers("", "> SET memory save"), ["keys", "clients"]);
+        assert_eq!(layers("", "$ kill 7001"), ["messages", "opinions"]);
+        assert_eq!(layers("", "$ config 7000 maxmemory 1mb"), ["memory"]);
+        assert_eq!(layers("", "7000> config set APPENDONLY no"), ["clients", "disk"]);
+    }
+
+    #[test]
+    fn named_layers_replace_the_inferred_ones() {
+        assert_eq!(layers("layers: Disk, keys", "$ kill 7001"), ["keys", "disk"]);
+        assert!(lesson("layers: ring", "$ run 1s").unwrap_err().contains("no layer `ring`"));
+    }
+
+    #[test]
+    fn actors_have_names() {
+        let named = lesson("names: 7001 = database, app=Ann", "$ run 1s").unwrap().front.staging;
+        assert_eq!((named.name_of("7001"), named.name_of("app")), (Some("database"), Some("Ann")));
+        assert!(lesson("names: database", "$ run 1s").unwrap_err().contains("names nobody"));
+    }
+}

@@ -1,0 +1,97 @@
+//! Lesson playback: running a block of steps in one request, then advancing the display through it.
+//!
+//! The run is computed at once, and the display catches up event by event. It stops at the
+//! *horizon* if going further would give away the open prediction.
+
+use hashslot_base::Time;
+use hashslot_sim::event::{Event, EventKind};
+use hashslot_sim::step::Step;
+
+use crate::lesson::{Block, Observation, RunnerAsk};
+use crate::request::Ask;
+use crate::view_state::Place;
+use crate::{Desk, view};
+
+/// The end of what the stage may show before a prediction is answered.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Horizon {
+    /// The trace position of the first hidden event.
+    pub position: usize,
+    pub at: Time,
+}
+
+impl Desk {
+    /// Runs the remaining steps of a `lab` block. Each is recorded as [`Ask::Continue`], so links
+    /// keep their format. Does nothing unless `block` is the current block.
+    pub(super) fn run_block(&mut self, block: usize) -> Result<(), String> {
+        let is_setup = match self.player.lesson().blocks.get(block) {
+            Some(Block::Lab(lab)) => lab.is_setup(),
+            _ => return Ok(()),
+        };
+        let is_due = |desk: &Desk| {
+            desk.player.block() == block && matches!(desk.player.next(), RunnerAsk::Perform { .. })
+        };
+        if !is_due(self) {
+            return Ok(());
+        }
+        self.player.seek_present();
+        let mut told = Ok(());
+        while told.is_ok() && is_due(self) {
+            told = self.player.tell(Observation::Seen);
+            if told.is_ok() {
+                self.player.play_to_pause();
+                self.deeds.note(&Ask::Continue, None);
+            }
+        }
+        self.player.seek(self.place.at);
+        if is_setup && told.is_ok() {
+            self.catch_up();
+            self.before = None;
+        }
+        told
+    }
+
+    /// Shows the next story event before the horizon, or catches up if there is none.
+    pub(super) fn advance(&mut self) {
+        self.read_moments();
+        let session = self.player.session();
+        let (trace, moments) = (session.trace(), &self.moments[session.current()]);
+        let end = self.player.horizon().map_or(trace.len(), |horizon| horizon.position);
+        let is_beat = |&at: &usize| {
+            let is_echo = || trace.get(at).is_some_and(is_echo);
+            moments.is_story(at) && !is_echo()
+        };
+        match (self.until()..end).find(is_beat) {
+            Some(position) => self.show_event(position),
+            None => self.catch_up(),
+        }
+    }
+
+    /// Moves the cursor to the horizon, or to the present if there is none. Never moves back.
+    pub(super) fn catch_up(&mut self) {
+        match self.player.horizon() {
+            None => self.show_present(),
+            Some(_) if self.is_at_horizon() => {}
+            Some(Horizon { position, at }) => {
+                let position = self.last_news(position);
+                self.go(Place { position, at });
+            }
+        }
+    }
+
+    pub(super) fn is_at_horizon(&self) -> bool {
+        self.player.horizon().is_some_and(|horizon| {
+            self.place.at >= horizon.at && self.place.position >= self.last_news(horizon.position)
+        })
+    }
+
+    fn last_news(&self, before: usize) -> Option<usize> {
+        let trace = self.player.session().trace();
+        (trace.start()..before).rev().find(|&at| trace.get(at).is_some_and(view::is_news))
+    }
+}
+
+/// Whether `event` is a command step, which the client's request event immediately duplicates.
+fn is_echo(event: &Event) -> bool {
+    matches!(&event.kind, EventKind::Step(step) if matches!(**step, Step::Command { .. }))
+}

@@ -1,0 +1,475 @@
+//! The player: drives a lesson's runner on a session and manages the learner's branches.
+//!
+//! The player executes the runner's requests on the session. A learner's own step forks a branch
+//! and pauses the lesson; returning to the lesson restores its main run, which is never
+//! overwritten. The same player serves the web app, the terminal, lesson tests and `--update`.
+//!
+//! At a goal, the learner's steps form an attempt: also a branch, but one that does not leave the
+//! lesson.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use hashslot_base::{Span, TextError, Time};
+use hashslot_sim::session::{Bookmark, Session};
+use hashslot_sim::step::{Line, Step};
+use serde::{Deserialize, Serialize};
+
+use crate::attempt::Attempt;
+use crate::lesson::{
+    Block, Exchange, Finding, Goal, Lesson, Mode, Observation, Runner, RunnerAsk, Stage, Target,
+};
+use crate::playback::Horizon;
+use crate::response::{Exchanged, LessonState};
+use crate::{goal_validation, transcript, view};
+
+/// The index of the branch that holds the lesson's main run.
+pub(super) const LESSON: usize = 0;
+/// The name of a branch that shows a goal's solution. It does not count as an attempt.
+const SOLUTION: &str = "a solution";
+
+/// The reason why a lesson is not advancing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Pause {
+    /// The lesson waits for the learner's input.
+    Waiting,
+    /// The learner is on a branch of their own.
+    Away,
+    /// The lesson is finished.
+    Over,
+}
+
+/// A lesson being played on a simulated cluster.
+pub struct Player {
+    session: Session,
+    runner: Runner,
+    mode: Mode,
+    done: Vec<Exchanged>,
+    /// The last verdict on each question, by block index. The runner does not keep finished
+    /// questions.
+    verdicts: BTreeMap<usize, RunnerAsk>,
+    /// The bookmark set by the last prediction, from which counter-runs fork.
+    mark: Option<Bookmark>,
+}
+
+impl Player {
+    /// Creates a player for a learner, at the lesson's first block.
+    pub fn new(lesson: Arc<Lesson>) -> Player {
+        Player::in_mode(lesson, Mode::Learn)
+    }
+
+    /// Creates a player for a learner; `None` if the lesson's cluster does not form.
+    pub fn try_new(lesson: Arc<Lesson>) -> Option<Player> {
+        let session = Session::try_new(transcript::setup_of(&lesson.front))?;
+        Some(Player::on(session, lesson, Mode::Learn))
+    }
+
+    /// Creates a player in `mode`, at the lesson's first block.
+    pub fn in_mode(lesson: Arc<Lesson>, mode: Mode) -> Player {
+        let session = Session::new(transcript::setup_of(&lesson.front));
+        Player::on(session, lesson, mode)
+    }
+
+    fn on(session: Session, lesson: Arc<Lesson>, mode: Mode) -> Player {
+        let runner = Runner::new(lesson, mode, Target::Simulator);
+        Player {
+            session,
+            runner,
+            mode,
+            done: Vec::new(),
+            verdicts: BTreeMap::default(),
+            mark: None,
+        }
+    }
+
+    /// Creates a player for a saved run, which has no lesson.
+    pub fn of_run(session: Session) -> Player {
+        let count = session.branch().script().len();
+        let text = told(count, session.branch().digest());
+        Player::of_session(session, "A saved run", &text)
+    }
+
+    /// Creates a player for an existing session, with a lesson of only `title` and `text`.
+    pub fn of_session(session: Session, title: &str, text: &str) -> Player {
+        let setup = session.setup();
+        let stage = Stage {
+            masters: setup.masters,
+            replicas: setup.replicas,
+            empty: setup.empty,
+            sentinels: setup.sentinels,
+            is_standalone: !setup.config.cluster_enabled.is_on(),
+            node_timeout: Span::from_millis(setup.config.node_timeout_ms),
+            seed: setup.seed,
+            latency: None,
+        };
+        let lesson = Lesson::without_blocks(title, text, stage);
+        Player::on(session, lesson.into(), Mode::Learn)
+    }
+
+    /// Replaces the session with another snapshot of the same run.
+    pub(super) fn replace_session(&mut self, session: Session) {
+        self.session = session;
+    }
+
+    /// The session on which the lesson runs.
+    pub fn session(&self) -> &Session {
+        &self.session
+    }
+
+    /// The lesson being played.
+    pub fn lesson(&self) -> &Arc<Lesson> {
+        self.runner.lesson()
+    }
+
+    /// The discrepancies between the lesson and its run so far.
+    pub fn findings(&self) -> &[Finding] {
+        self.runner.findings()
+    }
+
+    /// The runner's pending request.
+    pub fn next(&self) -> RunnerAsk {
+        self.runner.next()
+    }
+
+    /// The lesson steps executed so far, with their output.
+    pub fn done(&self) -> &[Exchanged] {
+        &self.done
+    }
+
+    /// Plays a whole lesson in test mode and returns the finished player.
+    pub fn test(lesson: Arc<Lesson>) -> Player {
+        let mut player = Player::in_mode(lesson, Mode::Test);
+        loop {
+            let ask = player.next();
+            if ask == RunnerAsk::Done {
+                return player;
+            }
+            player.test_on(&ask);
+        }
+    }
+
+    /// Handles one runner request in test mode.
+    pub(super) fn test_on(&mut self, ask: &RunnerAsk) {
+        if self.play_one(ask) {
+            return;
+        }
+        let flaws = self.goal().map(|goal| goal_validation::flaws(&self.session, goal));
+        let observation = flaws.map_or(Observation::Seen, Observation::Tried);
+        self.tell(observation).expect("a test waits for nobody");
+    }
+
+    /// Plays a whole lesson in test mode, with `seed` instead of its own.
+    pub fn test_with_seed(lesson: &Lesson, seed: u64) -> Player {
+        let mut lesson = lesson.clone();
+        lesson.front.cluster.seed = seed;
+        Player::test(lesson.into())
+    }
+
+    /// Plays until the runner needs input from the learner.
+    pub fn play_to_pause(&mut self) {
+        loop {
+            let ask = self.next();
+            let waits = matches!(ask, RunnerAsk::Perform { .. }) && self.mode == Mode::Learn;
+            if waits && !self.in_question() || !self.play_one(&ask) {
+                return;
+            }
+        }
+    }
+
+    /// Whether the current block is a prediction, whose steps run automatically.
+    fn in_question(&self) -> bool {
+        let block = self.lesson().blocks.get(self.runner.block());
+        matches!(block, Some(Block::Predict(_)))
+    }
+
+    /// Handles a runner request that needs no input; returns `false` if it does need input.
+    fn play_one(&mut self, ask: &RunnerAsk) -> bool {
+        let observation = match ask {
+            RunnerAsk::Perform { line, action } => self.perform(*line, action),
+            RunnerAsk::Mark => {
+                self.mark = Some(self.session.bookmark());
+                Observation::Seen
+            }
+            RunnerAsk::Fork { option } => self.fork_at_mark(*option),
+            RunnerAsk::Back => {
+                // No test returns to a counter-run, and each goal would copy all of them.
+                if self.mode == Mode::Test {
+                    self.session.drop_branch(self.session.current());
+                }
+                self.session.switch(LESSON);
+                Observation::Seen
+            }
+            RunnerAsk::Finding(_) => Observation::Seen,
+            RunnerAsk::Goal { .. }
+            | RunnerAsk::GoalVerdict { .. }
+            | RunnerAsk::Show { .. }
+            | RunnerAsk::Look { .. }
+            | RunnerAsk::Predict { .. }
+            | RunnerAsk::Verdict { .. }
+            | RunnerAsk::Quiz { .. }
+            | RunnerAsk::QuizVerdict { .. }
+            | RunnerAsk::Done => return false,
+        };
+        self.runner.answer(observation).expect("it is what was asked");
+        true
+    }
+
+    fn perform(&mut self, line: usize, action: &Line) -> Observation {
+        let position = self.session.position();
+        let printed = transcript::perform(&mut self.session, action);
+        if self.session.current() == LESSON {
+            let elapsed = self.session.world().elapsed();
+            let step = action.to_string();
+            let (world, trace) = (self.session.world(), self.session.trace());
+            let prints = |&at: &usize| {
+                trace.get(at).is_some_and(|it| !transcript::lines_of(world, it).is_empty())
+            };
+            let printed_until = (position..trace.len()).rfind(prints).map_or(0, |at| at + 1);
+            let printed = printed.clone();
+            self.done.push(Exchanged { line, step, printed, elapsed, position, printed_until });
+        }
+        Observation::Printed(printed)
+    }
+
+    fn fork_at_mark(&mut self, option: usize) -> Observation {
+        let Some(mark) = &self.mark else { return Observation::Impossible };
+        let name = self.counter_name(option);
+        self.session.fork_at(mark, name);
+        Observation::Seen
+    }
+
+    /// Passes the learner's input to the runner, or runs its next step. Fails if the learner has
+    /// left the lesson or the input does not fit.
+    pub fn tell(&mut self, observation: Observation) -> Result<(), String> {
+        if self.is_away() {
+            return Err("you have left the lesson's run: go back to the lesson first".to_owned());
+        }
+        self.back_to_lesson();
+        let ask = self.next();
+        if matches!((&ask, &observation), (RunnerAsk::GoalVerdict { .. }, Observation::WhatIf(_))) {
+            self.show_solution();
+            return Ok(());
+        }
+        if observation == Observation::Seen && matches!(ask, RunnerAsk::Perform { .. }) {
+            self.play_one(&ask);
+            return Ok(());
+        }
+        note_verdict(&mut self.verdicts, &ask);
+        self.runner.answer(observation).map_err(|error| error.to_string())
+    }
+
+    /// The current block, if it is a goal.
+    fn goal(&self) -> Option<&Goal> {
+        match self.lesson().blocks.get(self.runner.block()) {
+            Some(Block::Goal(goal)) => Some(goal),
+            _ => None,
+        }
+    }
+
+    /// The learner's attempt at the current goal.
+    fn attempt(&self) -> Option<Attempt<'_>> {
+        let goal = self.goal().filter(|_| !self.is_shown_solution())?;
+        Attempt::of(&self.session, goal, LESSON)
+    }
+
+    /// Whether the current branch is, or descends from, a displayed solution.
+    fn is_shown_solution(&self) -> bool {
+        let branches = self.session.branches();
+        let mut branch = self.session.branch();
+        while let (false, Some((from, _))) = (branch.name() == SOLUTION, branch.from()) {
+            branch = &branches[from];
+        }
+        branch.name() == SOLUTION
+    }
+
+    /// Whether the current branch is an attempt that has begun.
+    fn is_at_attempt(&self) -> bool {
+        self.session.current() != LESSON && self.attempt().is_some()
+    }
+
+    /// Whether the current block is a goal and the learner has not left the lesson.
+    pub(super) fn is_at_goal(&self) -> bool {
+        self.goal().is_some() && !self.is_away()
+    }
+
+    /// Whether the current block is a goal and the lesson's main run is still the current branch.
+    pub(super) fn is_before_attempt(&self) -> bool {
+        self.session.current() == LESSON && self.goal().is_some()
+    }
+
+    /// Plays the goal's solution on a new branch.
+    fn show_solution(&mut self) {
+        let solution = self.goal().map(|goal| goal.solution.clone());
+        self.session.fork(SOLUTION);
+        for counter in solution.into_iter().flatten() {
+            transcript::perform(&mut self.session, &Line::Step(counter.step));
+        }
+    }
+
+    /// Checks whether the attempt has reached the goal within budget since `since`, and if so
+    /// notifies the runner.
+    pub fn judge(&mut self, since: Time) {
+        let Some(attempt) = self.attempt().filter(|_| self.is_at_attempt()) else { return };
+        let spent = attempt.spent();
+        let is_within = self.goal().is_some_and(|goal| spent <= goal.budget.most);
+        if is_within && attempt.missing(since).is_empty() {
+            self.runner.answer(Observation::Reached(spent)).expect("the lesson stands at a goal");
+        }
+    }
+
+    /// Executes a line typed by the learner and returns its output. A step on the lesson's main run
+    /// forks a branch first.
+    pub fn do_line(&mut self, line: &str) -> Result<Vec<String>, TextError> {
+        let (length, line) = (line.chars().count(), Line::parse(line)?);
+        let refusal = self.attempt().and_then(|attempt| attempt.refusal(&line));
+        if let Some((message, help)) = refusal {
+            return Err(TextError::new(1, length, message, help));
+        }
+        let since = self.session.now();
+        if let Line::Step(step) = &line
+            && self.session.current() == LESSON
+            && self.session.world().with_ids(step).is_ok()
+        {
+            let name = self.session.name_of(step);
+            self.session.fork(name);
+        }
+        let printed = transcript::perform(&mut self.session, &line);
+        self.judge(since);
+        Ok(printed)
+    }
+
+    /// Seeks to the present and forks a branch, unless the learner is already on one.
+    pub fn leave_lesson(&mut self, name: &str) {
+        self.seek_present();
+        if self.session.current() == LESSON {
+            let millis = self.session.world().elapsed().millis();
+            self.session.fork(format!("{name} at +{}.{} s", millis / 1000, millis % 1000 / 100));
+        }
+    }
+
+    /// Simulates `span` beyond the present.
+    pub fn run(&mut self, span: Span) {
+        self.seek_present();
+        self.session.run_for(span);
+    }
+
+    /// Switches to the end of `branch`; fails if there is no such branch.
+    pub fn switch(&mut self, branch: usize) -> Result<(), String> {
+        match self.session.switch(branch) {
+            true => Ok(()),
+            false => Err(format!("there is no run {branch}")),
+        }
+    }
+
+    /// Deletes one of the learner's branches; fails for the lesson's main run or an unknown branch.
+    pub fn drop_branch(&mut self, branch: usize) -> Result<(), String> {
+        match branch {
+            LESSON => Err("the lesson's own run stays".to_owned()),
+            other if self.session.drop_branch(other) => Ok(()),
+            other => Err(format!("there is no run {other}")),
+        }
+    }
+
+    /// Returns to the end of the lesson's main run.
+    pub fn back_to_lesson(&mut self) {
+        self.session.switch(LESSON);
+        self.seek_present();
+    }
+
+    /// Moves the session to the time `at`, in the past or at the present.
+    pub fn seek(&mut self, at: Time) {
+        self.session.seek(at);
+    }
+
+    /// Moves the session to the end of the current branch.
+    pub fn seek_present(&mut self) {
+        let present = self.session.ends_at();
+        self.session.seek(present);
+    }
+
+    /// Returns the branch name for an option's counter-run, made from its steps.
+    fn counter_name(&self, option: usize) -> String {
+        let block = self.lesson().blocks.get(self.runner.block());
+        let Some(Block::Predict(predict)) = block else { return "what if".to_owned() };
+        let counters = predict.options.get(option).map_or(&[][..], |choice| &choice.counters);
+        let steps: Vec<String> = counters
+            .iter()
+            .map(|counter| counter.step.to_string().trim_start_matches("$ ").to_owned())
+            .collect();
+        format!("what if: {}", steps.join(", "))
+    }
+
+    /// The name of the learner's own branch, if they are on one.
+    pub fn branch(&self) -> Option<String> {
+        self.is_away().then(|| self.session.branch().name().to_owned())
+    }
+
+    /// Whether the learner has left the lesson. A goal attempt does not count as leaving.
+    fn is_away(&self) -> bool {
+        self.session.current() != LESSON && !self.is_at_attempt()
+    }
+
+    /// Returns the lesson's progress, for display.
+    pub fn state(&self) -> LessonState {
+        let ask = self.next();
+        let pause = match (&ask, self.is_away()) {
+            (_, true) => Pause::Away,
+            (RunnerAsk::Done, false) => Pause::Over,
+            (_, false) => Pause::Waiting,
+        };
+        let mut verdicts = self.verdicts.clone();
+        note_verdict(&mut verdicts, &ask);
+        let spent = self.attempt().map_or(0, |attempt| attempt.spent());
+        let (block, done) = (self.runner.block(), self.done.clone());
+        let checks = self.attempt().map(|attempt| attempt.checks()).unwrap_or_default();
+        let horizon = self.horizon().map(|horizon| horizon.position);
+        LessonState { block, ask, pause, done, verdicts, spent, checks, horizon }
+    }
+
+    /// The index of the current block.
+    pub(super) fn block(&self) -> usize {
+        self.runner.block()
+    }
+
+    /// Returns where the display must stop while the next prediction asks about a role or state
+    /// that the stage shows: before the waits that end the preceding block, or else before its last
+    /// step if that is a fault or changes a role.
+    pub(super) fn horizon(&self) -> Option<Horizon> {
+        let (blocks, is_live) = (&self.lesson().blocks, |block: &Block| !block.is_text());
+        let next = self.block() + blocks.get(self.block()..)?.iter().position(is_live)?;
+        let Block::Predict(predict) = &blocks[next] else { return None };
+        let is_open = next > self.block() || matches!(self.next(), RunnerAsk::Predict { .. });
+        if !is_open || !predict.asks_for_state() || self.session.current() != LESSON {
+            return None;
+        }
+        let Block::Lab(lab) = blocks[..next].iter().rfind(|it| is_live(it))? else { return None };
+        let is_wait =
+            |it: &&Exchange| matches!(it.action, Line::Step(Step::Run(_) | Step::RunUntil { .. }));
+        let waits = lab.exchanges.iter().rev().take_while(is_wait).count();
+        let is_fault =
+            matches!(&lab.exchanges.last()?.action, Line::Step(step) if view::is_fault(step));
+        let hidden = Some(waits.max(usize::from(is_fault))).filter(|&count| count > 0)?;
+        let first = self.done.len().checked_sub(hidden)?;
+        let before = first.checked_sub(1).map_or(Span::ZERO, |index| self.done[index].elapsed);
+        let at = self.session.world().origin() + before;
+        Some(Horizon { position: self.done[first].position, at })
+    }
+}
+
+/// Records `ask` if it is a verdict.
+fn note_verdict(verdicts: &mut BTreeMap<usize, RunnerAsk>, ask: &RunnerAsk) {
+    if let RunnerAsk::Verdict { block, .. }
+    | RunnerAsk::QuizVerdict { block, .. }
+    | RunnerAsk::GoalVerdict { block, .. } = ask
+    {
+        verdicts.insert(*block, ask.clone());
+    }
+}
+
+fn told(steps: usize, digest: u64) -> String {
+    let steps = crate::view::counted(steps as u64, "entry").replace("entrys", "entries");
+    format!(
+        "The script of this run has {steps}, and it ends exactly as before: digest \
+         `{digest:016x}`. Step through it, ask why, do something else."
+    )
+}

@@ -1,0 +1,108 @@
+//! Lab protocol requests: plain serializable data.
+
+use hashslot_base::Span;
+use serde::{Deserialize, Serialize};
+
+use crate::view::{Direction, EventKinds, Filter, Traffic};
+
+/// A request to a lab.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Request {
+    /// An id chosen by the caller and echoed in the response.
+    pub id: u64,
+    /// The payload.
+    pub ask: Ask,
+}
+
+/// The payload of a lab request.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Ask {
+    /// Returns the hashslot version.
+    Version,
+    /// Lists the built-in lessons.
+    Lessons,
+    /// Opens a built-in lesson by id.
+    Open { lesson: String },
+    /// Opens a user-supplied text: a Markdown lesson, a run saved by `hashslot`, or a saved or
+    /// shared lab ([`Ask::Link`]). The kind is detected from the content.
+    OpenText { file: String, source: String },
+    /// Reopens the current lesson or run from the start.
+    Again,
+    /// Reopens an edited text and replays the learner's actions, to resume at the same place.
+    OpenRewritten { file: String, source: String },
+    /// Acknowledges what the lesson displayed, or runs its next step.
+    Continue,
+    /// Answers a prediction with the index of an option.
+    Choose { option: usize },
+    /// Answers a quiz with the indices of the chosen options.
+    ChooseAll { options: Vec<usize> },
+    /// Plays the counter-run of an option.
+    WhatIf { option: usize },
+    /// Executes a line typed by the learner, in `lab` block syntax. A step forks from the lesson's
+    /// main run at the displayed time.
+    Do { line: String },
+    /// Returns to the lesson's main run.
+    BackToLesson,
+    /// Switches to another branch, identified by [`Lane::branch`](crate::Lane).
+    Switch { branch: usize },
+    /// Deletes one of the learner's branches.
+    Drop { branch: usize },
+    /// Shows the next or previous event that passes `filter`.
+    Step { direction: Direction, filter: Filter },
+    /// Shows the time `elapsed` since the cluster was formed, or the present if that is earlier.
+    Seek { elapsed: Span },
+    /// Shows the event at this position of the trace.
+    ShowEvent { position: usize },
+    /// Advances the displayed time by `span` within the simulated history, stopping at the next
+    /// milestone.
+    Pass { span: Span },
+    /// Simulates beyond the present until a milestone occurs, for at most a minute.
+    PlayOn,
+    /// Sets the viewpoint: the view of the node at port `by`, or the actual state if `None`.
+    See { by: Option<u16> },
+    /// Sets which messages the stage shows.
+    ShowTraffic { traffic: Traffic },
+    /// Returns the current view state.
+    Show,
+    /// Opens the cluster that is being served to external clients.
+    Watch,
+    /// Returns to the served cluster's present, discarding branches made in its past.
+    Live,
+    /// Sets the clock of the served cluster.
+    Clock {
+        /// The simulation speed, as a percentage of real time.
+        speed_percent: Option<u32>,
+        paused: Option<bool>,
+    },
+    /// Explains the event at this position of the trace.
+    Why { position: usize },
+    /// Explains node `by`'s view of node `of`.
+    WhyBelief { by: u16, of: u16 },
+    /// Explains a node's last change of role or state up to the displayed event.
+    WhyNode { node: u16 },
+    /// Returns every node's view of the cluster.
+    Beliefs,
+    /// Returns the filtered event list around the displayed event.
+    Events {
+        kinds: EventKinds,
+        /// Keeps only the events of the node or client with this name.
+        of: Option<String>,
+        /// Keeps only the events whose description contains this text, ignoring case.
+        text: String,
+    },
+    /// Returns the slot map.
+    Slots,
+    /// Returns the writes view.
+    Writes,
+    /// Encodes the whole lab as text, for a link or a file.
+    Link,
+    /// Saves the displayed run in the format that the CLI reads.
+    SaveRun,
+    /// Runs the remaining steps of this `lab` block, if it is the current block.
+    RunBlock { block: usize },
+    /// Shows the next story event, but none that gives away an open prediction.
+    Advance,
+    /// Skips to the end of what [`Ask::Advance`] shows.
+    CatchUp,
+}

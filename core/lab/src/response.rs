@@ -1,0 +1,258 @@
+//! Lab protocol responses: plain serializable data.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use hashslot_base::Span;
+use serde::{Deserialize, Serialize};
+
+use crate::attempt::Check;
+use crate::lesson::{Lesson, RunnerAsk};
+use crate::player::Pause;
+use crate::served::Live;
+use crate::view::scene::Scene;
+use crate::view::{
+    Beliefs, EventList, Flight, Moment, Redirected, SlotMap, Stage, Told, Traffic, Writes,
+};
+
+/// A response to a lab request.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Response {
+    /// The id of the request.
+    pub id: u64,
+    /// The payload.
+    pub answer: Answer,
+}
+
+/// A response payload, or a hint that explains why the request was rejected.
+pub(super) type Answered = Result<Answer, String>;
+
+impl Response {
+    pub(super) fn new(id: u64, answered: Answered) -> Response {
+        Response { id, answer: answered.unwrap_or_else(|hint| Answer::Refused { hint }) }
+    }
+}
+
+/// The payload of a lab response.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Answer {
+    /// The hashslot version.
+    Version { version: String },
+    /// The built-in lessons.
+    Lessons(Vec<Shelved>),
+    /// A lesson or run was opened.
+    Opened {
+        lesson: Arc<Lesson>,
+        /// The lesson's id, if it is built in.
+        id: Option<String>,
+        /// The storage key for the learner's progress: the id, or `own-` and a checksum for a
+        /// custom text.
+        key: String,
+        shown: Box<Shown>,
+        /// A notice for the user, such as how the run differs from the one that was shared by link.
+        note: Option<String>,
+    },
+    /// The updated view state.
+    Shown(Box<Shown>),
+    /// A line was executed: its output, and the updated view state.
+    Did {
+        printed: Vec<String>,
+        /// The port of the node that the `redis-cli -c` client is now connected to.
+        cli_at: u16,
+        shown: Box<Shown>,
+    },
+    /// A causal chain, effect first.
+    Why(Vec<Reason>),
+    /// Every node's view of the cluster.
+    Beliefs(Vec<Beliefs>),
+    /// The filtered event list.
+    Events(EventList),
+    /// The slot map.
+    Slots(SlotMap),
+    /// The writes view.
+    Writes(Writes),
+    /// The lab encoded as a URL fragment, from which it can be restored.
+    Link { text: String },
+    /// A saved run: a suggested file name and its contents.
+    Saved { file: String, text: String },
+    /// The lesson or run could not be opened; holds the rendered diagnostics.
+    Broken { diagnostics: Vec<String> },
+    /// The request was rejected; `hint` says what to do instead.
+    Refused { hint: String },
+}
+
+/// The index entry of a built-in lesson.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Shelved {
+    /// The lesson's id, as used in commands and links.
+    pub id: String,
+    /// The lesson's title.
+    pub title: String,
+    /// A one-sentence summary.
+    pub about: String,
+    /// The estimated duration, in minutes.
+    pub minutes: u32,
+}
+
+/// One link of a causal chain, described for display.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Reason {
+    /// The event.
+    pub told: Told,
+    /// The Redis function that decided the event, as named in FIDELITY.md.
+    pub rule: Option<String>,
+    /// Contributing events, such as a second vote or another failure report.
+    pub also: Vec<Told>,
+}
+
+/// Everything that a front end renders for one instant.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Shown {
+    /// The displayed time, since the cluster was formed.
+    pub elapsed: Span,
+    /// The present: the time up to which the run has been simulated.
+    pub present: Span,
+    /// Whether the present is displayed, with no later event left to show.
+    pub is_present: bool,
+    /// The nodes, slot owners and network faults.
+    pub stage: Stage,
+    /// Which messages are displayed.
+    pub traffic: Traffic,
+    /// The displayed event, if any.
+    pub now: Option<Told>,
+    /// The message behind the displayed event.
+    pub arrow: Option<Arrow>,
+    /// The time since the previously displayed instant, if this one continues from it.
+    pub passed: Option<Span>,
+    /// The messages in transit during `passed`, filtered by `traffic`.
+    pub flights: Vec<Flight>,
+    /// The last fault step before the displayed time, and how long ago it was.
+    pub since_fault: Option<(String, Span)>,
+    /// The milestones on the timeline.
+    pub marks: Vec<Mark>,
+    /// The lesson's progress.
+    pub lesson: Arc<LessonState>,
+    /// All branches of the session, the lesson's main run first.
+    pub lanes: Vec<Lane>,
+    /// Whether this is the end of a simulated minute without a milestone.
+    pub is_idle: bool,
+    /// The ports of all nodes, regardless of the viewpoint.
+    pub ports: Vec<u16>,
+    /// The names of the clients used so far.
+    pub clients: Vec<String>,
+    /// The last redirects of external clients, oldest first.
+    pub redirects: Vec<Redirected>,
+    /// The earliest time that can be displayed; above zero if older history was trimmed.
+    pub begins: Span,
+    /// The status of the served cluster, if one is being watched.
+    pub live: Option<Live>,
+    /// The contents of the stage's layers.
+    pub scene: Scene,
+    /// Additional timeline marks: the commands around the displayed event, and lost writes.
+    pub commands: Vec<Mark>,
+    /// The number of events up to and including the displayed one.
+    pub until: usize,
+    /// Whether [`Ask::Advance`](crate::Ask) has nothing more to show.
+    pub is_caught_up: bool,
+    /// The port of the node that the `redis-cli -c` client is connected to.
+    pub cli_at: u16,
+}
+
+impl Shown {
+    /// The current branch, unless it is the lesson's main run.
+    pub fn branch(&self) -> Option<&Lane> {
+        self.lanes.iter().skip(1).find(|lane| lane.is_current)
+    }
+}
+
+/// The message behind the displayed event, drawn as an arrow.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Arrow {
+    /// The sender's name.
+    pub from: String,
+    /// The receiver's name.
+    pub to: String,
+    /// The message's label.
+    pub what: String,
+}
+
+/// A mark on the timeline.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Mark {
+    /// The event's time, since the cluster was formed.
+    pub elapsed: Span,
+    /// The event's position in the trace.
+    pub position: usize,
+    /// The kind of milestone.
+    pub moment: Moment,
+    /// The event's full description.
+    pub text: String,
+    /// A label of one to three words.
+    pub label: String,
+}
+
+/// A branch of the session, as displayed on the timeline.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Lane {
+    /// The branch's index; 0 is the lesson's main run.
+    pub branch: usize,
+    /// The branch's name, which says what was done differently in it.
+    pub name: String,
+    /// The time at which the branch forked; zero for the lesson's main run.
+    pub from: Span,
+    /// The time at which the branch ends.
+    pub until: Span,
+    /// Whether this is the displayed branch.
+    pub is_current: bool,
+    /// The milestones after the fork, with their times.
+    pub moments: Vec<(Span, Moment)>,
+}
+
+/// The progress of a lesson, for display.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LessonState {
+    /// The index of the current block; one past the last when the lesson is over.
+    pub block: usize,
+    /// The runner's pending request.
+    pub ask: RunnerAsk,
+    /// Whether the lesson is waiting, left for a branch, or over.
+    pub pause: Pause,
+    /// The lesson steps executed so far, with their output.
+    pub done: Vec<Exchanged>,
+    /// The verdicts on the learner's answers, by block index.
+    pub verdicts: BTreeMap<usize, RunnerAsk>,
+    /// The cost of the learner's steps up to the displayed time, if the current block is a goal.
+    pub spent: u32,
+    /// The status of each of the current goal's conditions at the displayed time.
+    pub checks: Vec<Check>,
+    /// The trace position of the first event that would give away the open prediction.
+    pub horizon: Option<usize>,
+}
+
+impl LessonState {
+    /// Whether the lesson only waits for a prose or `look` block to be acknowledged. Both stay
+    /// visible, so a front end can continue straight to the next interactive block.
+    pub fn can_read_on(&self) -> bool {
+        let is_text = matches!(self.ask, RunnerAsk::Show { .. } | RunnerAsk::Look { .. });
+        is_text && self.pause == Pause::Waiting
+    }
+}
+
+/// An executed lesson step and its output.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Exchanged {
+    /// The step's 1-based line number in the lesson file.
+    pub line: usize,
+    /// The step, as text.
+    pub step: String,
+    /// The step's output lines.
+    pub printed: Vec<String>,
+    /// The time at which the step finished, since the cluster was formed.
+    pub elapsed: Span,
+    /// The trace position of the step's first event.
+    pub position: usize,
+    /// The trace position just after the step's last event that printed output; 0 if there was
+    /// none.
+    pub printed_until: usize,
+}

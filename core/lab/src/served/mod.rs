@@ -1,0 +1,232 @@
+//! Watching a served cluster: one that external clients use while users observe it.
+//!
+//! No watcher owns the cluster, and watching must not block it, so watchers work on snapshots.
+//! While the present is displayed (*live*), each new snapshot replaces the previous one. A watcher
+//! who seeks into the past (*behind*) keeps the current snapshot and can fork private branches from
+//! it, which affect no one else. Going live again discards them.
+//!
+//! For each request, a front end does the following. If [`Lab::wants_snapshot`] is true, it first
+//! passes the newest snapshot to [`Lab::refresh`]. If [`Lab::is_for_served`] is true, it executes
+//! the request on the served cluster, refreshes, and responds with [`Lab::did`]. Every other
+//! request goes to [`Lab::handle`].
+
+use hashslot_base::{Span, Time};
+use hashslot_sim::session::Session;
+use hashslot_sim::step::{ClientName, Line};
+use serde::{Deserialize, Serialize};
+
+use crate::player::Player;
+use crate::response::{Answer, Answered};
+use crate::share_link::Opened;
+use crate::view_state::Place;
+use crate::{Ask, Desk, Lab, Response};
+
+/// The status of a served cluster: its clock and connections.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Served {
+    /// Whether simulated time is running.
+    pub clock: Clock,
+    /// The simulation speed, as a percentage of real time.
+    pub speed_percent: u32,
+    /// The number of external client connections.
+    pub clients: u32,
+}
+
+/// Whether a served cluster's clock is running.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Clock {
+    /// Simulated time advances.
+    Running,
+    /// Simulated time is stopped.
+    Paused,
+}
+
+/// The served cluster's status, as reported to a watcher.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Live {
+    /// Whether the watcher sees the present or the past.
+    pub view: Watched,
+    /// The cluster's clock and connections.
+    pub served: Served,
+    /// The served cluster's current time, regardless of the displayed time.
+    pub present: Span,
+}
+
+/// Whether a watcher sees the present or the past.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Watched {
+    /// The present, updated with each snapshot.
+    Live,
+    /// The past, up to the snapshot that the watcher holds.
+    Behind,
+}
+
+/// The newest snapshot of a served cluster.
+pub(super) struct Snapshot {
+    session: Session,
+    served: Served,
+}
+
+const TITLE: &str = "A served cluster";
+const TEXT: &str = "Real clients use this cluster while you watch it. What you do in the \
+                    present affects them. If you go back in time, what you do there does not.";
+const NOT_WATCHED: &str = "watch the cluster first";
+const NOT_SERVED: &str = "no cluster is served here: start one with `hashslot serve --redis`";
+
+impl Lab {
+    /// Creates a lab that watches a served cluster, given its first snapshot.
+    pub fn watching(session: Session, served: Served) -> Lab {
+        let served = Some(Snapshot { session, served });
+        Lab { served, ..Lab::default() }
+    }
+
+    /// Whether the newest snapshot must be passed in before this request is handled.
+    pub fn wants_snapshot(&self, ask: &Ask) -> bool {
+        let is_live = || self.desk.as_ref().is_some_and(Desk::is_live);
+        self.served.is_some() && (matches!(ask, Ask::Watch | Ask::Live) || is_live())
+    }
+
+    /// Whether this request must be executed on the served cluster itself.
+    pub fn is_for_served(&self, ask: &Ask) -> bool {
+        let is_live = self.desk.as_ref().is_some_and(Desk::is_live);
+        match ask {
+            Ask::Clock { .. } => self.served.is_some(),
+            Ask::Do { line } => is_live && matches!(Line::parse(line), Ok(Line::Step(_))),
+            _ => false,
+        }
+    }
+
+    /// Stores a newer snapshot, and displays it unless the watcher is in the past.
+    pub fn refresh(&mut self, session: Session, served: Served) {
+        if let Some(desk) = &mut self.desk {
+            let present = session.ends_at();
+            match desk.watch {
+                Some(Watching { view: Watched::Live, .. }) => desk.renew(session.clone(), served),
+                Some(Watching { view: Watched::Behind, .. }) => {
+                    desk.watch = Some(Watching { view: Watched::Behind, served, present });
+                }
+                None => {}
+            }
+        }
+        self.served = Some(Snapshot { session, served });
+    }
+
+    /// Builds the response to a request that the served cluster executed; call it after refreshing
+    /// the snapshot. `done` is the output or the error hint.
+    pub fn did(&mut self, id: u64, ask: &Ask, done: Result<Vec<String>, String>) -> Response {
+        let answered = done.and_then(|printed| {
+            let desk = self.desk.as_mut().ok_or(NOT_WATCHED)?;
+            let shown = Box::new(desk.shown(&self.eyes));
+            Ok(match ask {
+                Ask::Do { .. } => Answer::Did { printed, cli_at: desk.cli_at(), shown },
+                _ => Answer::Shown(shown),
+            })
+        });
+        Response::new(id, answered)
+    }
+
+    /// Opens the served cluster in live mode.
+    pub(super) fn watch(&mut self) -> Answered {
+        let Snapshot { session, served } = self.served.as_ref().ok_or(NOT_SERVED)?;
+        let at = session.ends_at();
+        let opened = Opened::Text { file: String::new(), source: String::new() };
+        let player = Player::of_session(session.clone(), TITLE, TEXT);
+        let watching = Watching { view: Watched::Live, served: *served, present: at };
+        let mut desk = Desk::new(opened, player, at, Some(watching));
+        desk.show_present();
+        Ok(self.lay_out(desk, None))
+    }
+
+    /// Returns to the served cluster's present.
+    pub(super) fn go_live(&mut self) -> Answered {
+        let desk = self.desk.as_mut().ok_or(NOT_SERVED)?;
+        let Snapshot { session, served } = self.served.as_ref().ok_or(NOT_SERVED)?;
+        desk.watch.ok_or(NOT_WATCHED)?;
+        desk.renew(session.clone(), *served);
+        desk.before = None;
+        Ok(Answer::Shown(Box::new(desk.shown(&self.eyes))))
+    }
+
+    /// Rejects requests that this lab cannot handle: setting the clock, or opening a lesson while
+    /// watching.
+    pub(super) fn allow(&self, ask: &Ask) -> Result<(), &'static str> {
+        match ask {
+            Ask::Clock { .. } if self.served.is_none() => Err(NOT_SERVED),
+            Ask::Clock { .. } => Err("only the server can set the clock of the served cluster"),
+            Ask::Open { .. } | Ask::OpenText { .. } | Ask::OpenRewritten { .. } | Ask::Again
+                if self.served.is_some() =>
+            {
+                Err("only the served cluster is shown here: open lessons in the page itself")
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+/// The watch state of an open served cluster.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Watching {
+    view: Watched,
+    served: Served,
+    /// The end time of the newest snapshot.
+    present: Time,
+}
+
+impl Desk {
+    pub(super) fn is_live(&self) -> bool {
+        matches!(self.watch, Some(Watching { view: Watched::Live, .. }))
+    }
+
+    /// Displays the present of a newer snapshot. Its main branch extends the previous snapshot's,
+    /// so that branch's milestone index is kept.
+    fn renew(&mut self, session: Session, served: Served) {
+        let present = session.ends_at();
+        let before = Place { at: self.place.at.min(present), ..self.place };
+        let known = self.player.session().branches()[0].trace().len();
+        self.player.replace_session(session);
+        self.moments.truncate(1);
+        let position = self.news_since(known).or(self.place.position);
+        self.place = Place { position, at: present };
+        self.before = (before.at < present && self.is_live()).then_some(before);
+        self.watch = Some(Watching { view: Watched::Live, served, present });
+    }
+
+    /// Rejects requests that are invalid for a watcher, and leaves live mode on navigation
+    /// requests.
+    pub(super) fn prepare_to_watch(&mut self, ask: &Ask) -> Result<(), &'static str> {
+        let Some(watching) = &mut self.watch else { return Ok(()) };
+        match ask {
+            Ask::Link => {
+                Err("a link cannot contain a served cluster: save the run as a file instead")
+            }
+            Ask::Do { line }
+                if watching.view == Watched::Live
+                    && matches!(Line::parse(line), Ok(Line::Step(_))) =>
+            {
+                Err("the served cluster is to do this, and nobody asked it to")
+            }
+            Ask::Step { .. } | Ask::Seek { .. } | Ask::ShowEvent { .. } | Ask::Pass { .. } => {
+                watching.view = Watched::Behind;
+                Ok(())
+            }
+            _ => Ok(()),
+        }
+    }
+
+    pub(super) fn live(&self) -> Option<Live> {
+        let Watching { view, served, present } = self.watch?;
+        Some(Live { view, served, present: present.since(self.origin()) })
+    }
+
+    /// The port of the node that the `redis-cli -c` client is connected to.
+    pub(super) fn cli_at(&self) -> u16 {
+        let world = self.player.session().world();
+        let cli = world.client(&ClientName::Cli);
+        cli.map_or(world.setup().first_port, |(_, client)| client.at().port())
+    }
+}
+
+#[cfg(test)]
+mod tests;

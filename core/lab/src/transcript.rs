@@ -1,0 +1,91 @@
+//! Step transcripts: a line's output, as `redis-cli --no-raw` would print it.
+
+use hashslot_node::Switch;
+use hashslot_sim::bootstrap::Setup;
+use hashslot_sim::event::{Event, EventKind};
+use hashslot_sim::session::Session;
+use hashslot_sim::step::{ClientKind, ClientName, Line, Step};
+use hashslot_sim::{Trace, World};
+
+use crate::inspect::inspect;
+use crate::lesson::FrontMatter;
+
+/// Executes a step or query on `session` and returns its output lines.
+pub fn perform(session: &mut Session, line: &Line) -> Vec<String> {
+    if let Some(hint) = unknown_node(session.world(), line) {
+        return vec![format!("(refused) {hint}")];
+    }
+    let step = match line {
+        Line::Ask(ask) => return inspect(session, ask),
+        Line::Step(step) => step,
+    };
+    let nodes = u64::from(session.setup().nodes());
+    let time_max = Session::node_time_max(nodes);
+    if step.time_max() > time_max {
+        let seconds = time_max.millis() / 1_000;
+        let hint = format!("with {nodes} nodes, one run takes at most {seconds} s");
+        return vec![format!("(refused) {hint}")];
+    }
+    if let Err(hint) = session.world().with_ids(step) {
+        return vec![format!("(refused) {hint}")];
+    }
+    let from = session.position();
+    session.apply(step);
+    printed(session.world(), session.trace(), from)
+}
+
+/// Returns an error hint if a query or a `run until` condition names a node that does not exist.
+fn unknown_node(world: &World, line: &Line) -> Option<String> {
+    let is_about_nodes = matches!(line, Line::Ask(_) | Line::Step(Step::RunUntil { .. }));
+    let ports = if is_about_nodes { line.ports() } else { Vec::new() };
+    ports.into_iter().find_map(|port| world.there(port).err())
+}
+
+/// Returns the client output and rejections from trace position `from` on.
+pub fn printed(world: &World, trace: &Trace, from: usize) -> Vec<String> {
+    trace.from(from).flat_map(|event| lines_of(world, event)).collect()
+}
+
+/// Returns the output lines of one event.
+pub fn lines_of(world: &World, event: &Event) -> Vec<String> {
+    match &event.kind {
+        EventKind::Refused(hint) => vec![format!("(refused) {hint}")],
+        EventKind::Client(note) => {
+            let owner = world.clients().iter().find(|(_, actor)| *actor == event.id.owner);
+            owner.map_or_else(Vec::new, |(name, _)| {
+                let kind = world.client(name).map_or(ClientKind::Plain, |(_, c)| c.kind());
+                note.lines(&prompt_name(name), kind)
+            })
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Returns a client's name as it appears before the `>` of its prompt.
+fn prompt_name(name: &ClientName) -> String {
+    match name {
+        ClientName::Cli => String::new(),
+        ClientName::Node(port) => port.number().to_string(),
+        ClientName::Named(name) => name.as_str().to_owned(),
+    }
+}
+
+/// Builds the world setup that a lesson's front matter describes.
+pub fn setup_of(front: &FrontMatter) -> Setup {
+    let stage = &front.cluster;
+    let mut setup = Setup { seed: stage.seed, ..Setup::default() };
+    setup.masters = stage.masters;
+    setup.replicas = stage.replicas;
+    setup.empty = stage.empty;
+    setup.sentinels = stage.sentinels;
+    if stage.is_standalone {
+        setup.config.cluster_enabled = Switch::No;
+    }
+    setup.config.node_timeout_ms = stage.node_timeout.millis();
+    if let Some(latency) = stage.latency {
+        setup.delay.latency = latency;
+    }
+    let mut setup = setup.with_version(front.version);
+    front.configure(&mut setup.config);
+    Setup { profile: setup.profile.breaking(front.broken_rule), ..setup }
+}

@@ -1,0 +1,373 @@
+//! Explanations: the causal chain behind an event, effect first.
+//!
+//! An event's recorded cause is the message or timer that triggered it, which is often not the
+//! reason a user is looking for: a silent node sends no message, and an expired delay was started
+//! by something earlier. So each kind of fact has a rule that selects an earlier fact as its
+//! reason; without a rule, the recorded cause is used. Messages are left out of the chain, unless
+//! an unanswered one is the reason.
+
+mod alerts;
+
+use hashslot_base::{ActorId, NodeId};
+use hashslot_node::{
+    ElectionImpossible, Fact, Health, ReplicaReason, StateHeld, StateReason, Topic, UpdateIgnored,
+    VoteIgnored, VoteRefused,
+};
+use hashslot_sim::checker::hazard::{Hazard, LostHow};
+use hashslot_sim::client::ClientNote;
+use hashslot_sim::event::{Event, EventKind, Life};
+use hashslot_sim::trace::Trace;
+use hashslot_store::Reply;
+
+use super::lookback::{Back, Reason, fact_of};
+use super::names::Names;
+
+/// The maximum length of a causal chain.
+const LINES_MAX: usize = 7;
+
+/// One link of a causal chain.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Because {
+    /// The event's position in the trace.
+    pub position: usize,
+    /// The trace positions of contributing events, such as a second vote or another failure report.
+    pub also: Vec<usize>,
+}
+
+/// Returns the causal chain of the event at `position`, starting with that event; at most seven
+/// links.
+pub fn why(trace: &Trace, names: &Names, position: usize) -> Vec<Because> {
+    let mut chain: Vec<Because> = Vec::new();
+    let mut next = Some(position);
+    while let Some(position) = next {
+        let Some(event) = trace.get(position) else { break };
+        let reason = reason_of(trace, names, position, event);
+        if is_worth_saying(event) || chain.is_empty() {
+            chain.push(Because { position, also: reason.beside });
+        }
+        if chain.len() == LINES_MAX {
+            break;
+        }
+        next = reason.next.filter(|&at| at < position);
+    }
+    chain
+}
+
+/// Returns the trace position of a node's last change of role or state before `until`.
+pub fn why_node(trace: &Trace, owner: ActorId, until: usize) -> Option<usize> {
+    let last = |found: &dyn Fn(&Event) -> bool, until: usize| {
+        let past = (trace.start()..until.min(trace.len())).rev();
+        past.filter_map(|at| Some((at, trace.get(at)?)))
+            .find(|(_, event)| event.id.owner == owner && found(event))
+            .map(|(at, event)| (at, event.at))
+    };
+    let (last_change, at) = last(&is_change, until)?;
+    // Prefer a role change at the same instant: it often causes the state change, and is what the
+    // user means.
+    let role = last(&is_change_of_role, last_change).filter(|&(_, then)| then == at);
+    Some(role.map_or(last_change, |(role, _)| role))
+}
+
+/// Returns the trace position before `until` at which node `by` last changed its view of node `of`.
+/// While `by` considers `of` failing, this is the event that set the flag, regardless of later
+/// changes.
+pub fn why_belief(
+    trace: &Trace,
+    names: &Names,
+    (by, of): (ActorId, ActorId),
+    until: usize,
+) -> Option<usize> {
+    let last = |changed_mind: fn(&Fact) -> Option<NodeId>| {
+        let mut past = (trace.start()..until.min(trace.len())).rev();
+        past.find(|&at| {
+            let event = trace.get(at).filter(|event| event.id.owner == by);
+            let peer = event.and_then(fact_of).and_then(changed_mind);
+            peer.is_some_and(|peer| names.actor_of(peer) == Some(of))
+        })
+    };
+    let trusts = |at: usize| {
+        let fact = trace.get(at).and_then(fact_of);
+        matches!(fact, Some(Fact::PfailCleared { .. } | Fact::FailCleared { .. }))
+    };
+    last(doubted).filter(|&at| !trusts(at)).or_else(|| last(thought_of))
+}
+
+/// Returns the peer whose PFAIL or FAIL flag `fact` changes.
+fn doubted(fact: &Fact) -> Option<NodeId> {
+    match fact {
+        Fact::PfailSet { peer, .. }
+        | Fact::PfailCleared { peer }
+        | Fact::FailSet { peer, .. }
+        | Fact::FailHeard { peer, .. }
+        | Fact::FailCleared { peer, .. } => Some(*peer),
+        _ => None,
+    }
+}
+
+/// Returns the peer whose role, slots or health `fact` changes in the node's view.
+fn thought_of(fact: &Fact) -> Option<NodeId> {
+    match fact {
+        Fact::PeerRoleChanged { peer, .. }
+        | Fact::PeerLearned { peer, .. }
+        | Fact::SlotsMoved { to: peer, .. } => Some(*peer),
+        Fact::Alert(_) => alerts::thought_of(fact),
+        _ => doubted(fact),
+    }
+}
+
+fn is_change_of_role(event: &Event) -> bool {
+    matches!(fact_of(event), Some(Fact::BecameMaster { .. } | Fact::BecameReplica { .. }))
+}
+
+fn is_change(event: &Event) -> bool {
+    match &event.kind {
+        EventKind::Life(life) => !matches!(life, Life::Started),
+        EventKind::Fact(fact) => match **fact {
+            Fact::BecameMaster { .. }
+            | Fact::BecameReplica { .. }
+            | Fact::StateChanged { to: Health::Fail, .. }
+            | Fact::ElectionImpossible { .. }
+            | Fact::FailoverTimedOut { .. }
+            | Fact::HandoverRefused { .. }
+            | Fact::MigrationRefused { .. } => true,
+            // Ignore nodes that have no vote at all.
+            Fact::VoteRefused { why, .. } => why != VoteRefused::NoSlots,
+            _ => alerts::is_change(fact),
+        },
+        _ => false,
+    }
+}
+
+/// Whether `event` gets a line in an explanation. Network traffic does not: it only carries news.
+fn is_worth_saying(event: &Event) -> bool {
+    match &event.kind {
+        EventKind::Fact(fact) => !matches!(**fact, Fact::ConfigEpochLearned { .. }),
+        EventKind::Step(_) | EventKind::Refused(_) | EventKind::Life(_) => true,
+        EventKind::Client(_) | EventKind::Hazard(_) => true,
+        _ => false,
+    }
+}
+
+fn reason_of(trace: &Trace, names: &Names, position: usize, event: &Event) -> Reason {
+    let back = Back { trace, names, position, owner: event.id.owner };
+    let mut reason = match &event.kind {
+        EventKind::Fact(fact) => match fact.topic() {
+            Topic::Elections => of_election(&back, fact),
+            Topic::Handover => of_manual_failover(&back, fact),
+            _ => of_fact(&back, fact),
+        },
+        EventKind::Client(note) => of_note(&back, note).into(),
+        EventKind::Hazard(hazard) => of_hazard(&back, hazard).into(),
+        _ => Reason::default(),
+    };
+    reason.next = reason.next.or_else(|| trace.position(event.cause?));
+    reason
+}
+
+/// Finds the reason for a fact outside elections and manual failover. If there is none, the caller
+/// uses the recorded cause.
+fn of_fact(back: &Back, fact: &Fact) -> Reason {
+    match fact {
+        Fact::Alert(alert) => alerts::reason(back, alert),
+        Fact::Reassigned { .. } => alerts::open_swap(back).into(),
+        Fact::BecameReplica { of, why: ReplicaReason::Migration } => {
+            back.own(|fact| matches!(fact, Fact::OrphanSeen { master } if master == of)).into()
+        }
+        Fact::OrphanSeen { .. } | Fact::MigrationRefused { .. } => back.last_failure().into(),
+        Fact::FailHeard { peer, .. } => back.verdict_on(*peer).into(),
+        Fact::FailSet { peer, .. } | Fact::QuorumMissed { peer, .. } => back.suspicions(*peer),
+        Fact::FailKept { peer, .. } => back.failure_of(*peer).into(),
+        Fact::FailCleared { peer, .. } | Fact::PfailCleared { peer } => {
+            back.return_of(*peer).into()
+        }
+        Fact::ReportAdded { peer, by, .. } => back.pfail_at(*by, *peer).into(),
+        Fact::PfailSet { peer, .. }
+        | Fact::LinkDropped { peer, .. }
+        | Fact::LinkRefused { peer }
+        | Fact::LinkLost { peer }
+        | Fact::MasterLinkLost { of: peer, .. }
+        | Fact::MasterTimedOut { of: peer } => back.silence_of(*peer).into(),
+        Fact::StateChanged { to: Health::Fail, why: StateReason::OwnerFailed(peer) } => {
+            back.failure_of(*peer).into()
+        }
+        Fact::StateChanged { to: Health::Fail, why: StateReason::Minority { .. } } => {
+            back.own(|fact| matches!(fact, Fact::PfailSet { .. })).into()
+        }
+        Fact::StateChanged { to: Health::Ok, .. } => back.own(is_relief).into(),
+        Fact::StateHeld { why: StateHeld::Rejoin, .. } => back.own(is_down).into(),
+        Fact::StateHeld { why: StateHeld::Writable, .. } => {
+            back.start_of_process(back.owner).into()
+        }
+        Fact::SlotsMoved { to: peer, .. }
+        | Fact::UpdateSent { about: peer, .. }
+        | Fact::PeerRoleChanged { peer, master: None } => back.promotion_of(*peer).into(),
+        Fact::PeerRoleChanged { peer, master: Some(_) } => back.demotion_of(*peer).into(),
+        Fact::UpdateIgnored { about, why: UpdateIgnored::NotNewer { .. } } => back
+            .own(|fact| matches!(fact, Fact::SlotsMoved { to, .. } if to == about))
+            .or_else(|| back.promotion_of(*about))
+            .into(),
+        Fact::KeysDropped { .. } => back.own(|fact| matches!(fact, Fact::SlotsMoved { .. })).into(),
+        _ => Reason::default(),
+    }
+}
+
+/// Finds the reason for an election fact, such as the request behind a vote or the grounds for a
+/// denial.
+fn of_election(back: &Back, fact: &Fact) -> Reason {
+    let scheduled = || back.own(|fact| matches!(fact, Fact::ElectionScheduled { .. }));
+    match fact {
+        Fact::ElectionWon { epoch, .. } => back.election(*epoch),
+        Fact::ElectionExpired { epoch, .. } => back.failed_election(*epoch),
+        Fact::ElectionStarted { .. } => back.command().or_else(scheduled).into(),
+        Fact::RankRaised { .. } | Fact::ElectionMoved { .. } => scheduled().into(),
+        Fact::ElectionScheduled { master, .. } => {
+            back.command().or_else(|| back.failure_of(*master)).into()
+        }
+        Fact::ElectionStalled { why, .. } => back.same_hindrance(*why).into(),
+        Fact::ElectionImpossible { master, why } => {
+            let found = match why {
+                ElectionImpossible::NoFailover => back.setting("cluster-replica-no-failover"),
+                ElectionImpossible::WaitingDelay { .. } => scheduled(),
+                ElectionImpossible::WaitingVotes { .. } => {
+                    back.own(|fact| matches!(fact, Fact::ElectionStarted { .. }))
+                }
+                ElectionImpossible::DataTooOld { .. }
+                | ElectionImpossible::MasterWithoutSlots
+                | ElectionImpossible::Expired { .. } => None,
+            };
+            found.or_else(|| back.failure_of(*master)).into()
+        }
+        Fact::VoteGranted { to, .. } => back.request_of(*to).into(),
+        Fact::VoteReceived { from, epoch, .. } => back.vote_of(*from, *epoch).into(),
+        Fact::VoteRefused { to, why } => {
+            let found = why_refused(back, *why);
+            let request = back.request_of(*to);
+            match found {
+                Some(found) => Reason { next: Some(found), beside: request.into_iter().collect() },
+                None => request.into(),
+            }
+        }
+        Fact::VoteIgnored { why, .. } => back
+            .own(|fact| match why {
+                VoteIgnored::OldEpoch { .. } => matches!(fact, Fact::ElectionStarted { .. }),
+                VoteIgnored::NoElection | VoteIgnored::NotAVoter => {
+                    matches!(fact, Fact::ElectionWon { .. } | Fact::ElectionExpired { .. })
+                }
+            })
+            .into(),
+        _ => Reason::default(),
+    }
+}
+
+/// Finds the reason for a manual failover fact: the command, or the master's response to it.
+fn of_manual_failover(back: &Back, fact: &Fact) -> Reason {
+    match fact {
+        Fact::CaughtUp { master, .. } => {
+            let paused = back.own(|fact| matches!(fact, Fact::MasterPaused { .. }));
+            Reason { next: back.handover_of(*master), beside: paused.into_iter().collect() }
+        }
+        Fact::MasterPaused { master, .. } => back.handover_of(*master).into(),
+        Fact::HandoverBegun { replica: by, .. } | Fact::HandoverRefused { by, .. } => {
+            back.wish_of(*by).into()
+        }
+        Fact::FailoverTimedOut { .. } => {
+            let own = back.own(|fact| {
+                matches!(fact, Fact::HandoverBegun { .. } | Fact::FailoverAccepted { .. })
+            });
+            let hindered = back.own(|fact| matches!(fact, Fact::ElectionImpossible { .. }));
+            let beside = hindered.filter(|&at| own.is_some_and(|own| own < at));
+            Reason { next: own, beside: beside.into_iter().collect() }
+        }
+        _ => Reason::default(),
+    }
+}
+
+/// Finds the voter's earlier fact that made it deny a vote.
+fn why_refused(back: &Back, why: VoteRefused) -> Option<usize> {
+    match why {
+        VoteRefused::OldEpoch { mine, .. } => {
+            back.own(|fact| matches!(fact, Fact::EpochRaised { to, .. } if *to == mine))
+        }
+        VoteRefused::AlreadyVoted { epoch } => {
+            back.own(|fact| matches!(fact, Fact::VoteGranted { epoch: of, .. } if *of == epoch))
+        }
+        VoteRefused::VotedRecently { .. } => {
+            back.own(|fact| matches!(fact, Fact::VoteGranted { .. }))
+        }
+        VoteRefused::MasterUp { master } => back.own(|fact| {
+            matches!(fact, Fact::QuorumMissed { peer, .. }
+                | Fact::FailCleared { peer, .. }
+                | Fact::PfailCleared { peer } if *peer == master)
+        }),
+        VoteRefused::SlotEpoch { owner, .. } => {
+            back.own(|fact| matches!(fact, Fact::SlotsMoved { epoch, .. } if *epoch == owner))
+        }
+        VoteRefused::NoSlots => back.own(|fact| matches!(fact, Fact::BecameReplica { .. })),
+        VoteRefused::JustStarted | VoteRefused::IsMaster | VoteRefused::UnknownMaster => None,
+    }
+}
+
+/// Finds why a client got an error, a redirect or no reply.
+fn of_note(back: &Back, note: &ClientNote) -> Option<usize> {
+    match note {
+        ClientNote::Answered { node, reply: Reply::Error(text), .. } => {
+            refusal(back, back.names.actor_named(&node.port().to_string())?, text)
+        }
+        ClientNote::Redirected { .. } => refusal(back, back.asked()?, "MOVED"),
+        ClientNote::Waiting { .. } => back.end_of(back.asked()?),
+        ClientNote::Failed { node, .. } => {
+            back.end_of(back.names.actor_named(&node.port().to_string())?)
+        }
+        _ => None,
+    }
+}
+
+/// Finds why `node` replied with the error `text`: why it is not serving, or where the slot went.
+fn refusal(back: &Back, node: ActorId, text: &str) -> Option<usize> {
+    let last = |found: fn(&Fact) -> bool| back.last_fact(node, found);
+    let demoted = || last(|fact| matches!(fact, Fact::BecameReplica { .. }));
+    match text.split(' ').next()? {
+        "CLUSTERDOWN" => last(is_down),
+        "MOVED" => last(|fact| matches!(fact, Fact::SlotsMoved { .. } | Fact::SlotGiven { .. }))
+            .or_else(demoted),
+        "ASK" => last(|fact| matches!(fact, Fact::KeysMigrated { .. }))
+            .or_else(|| last(|fact| matches!(fact, Fact::SlotMigrating { .. }))),
+        "TRYAGAIN" => last(|fact| {
+            matches!(
+                fact,
+                Fact::KeysMigrated { .. } | Fact::SlotMigrating { .. } | Fact::SlotImporting { .. }
+            )
+        }),
+        "READONLY" => demoted().or_else(|| last(alerts::is_new_role)),
+        _ => None,
+    }
+}
+
+/// Finds the promotion or restart that caused a hazard.
+fn of_hazard(back: &Back, hazard: &Hazard) -> Option<usize> {
+    match hazard {
+        Hazard::WriteLost { owner, how, .. } => match how {
+            LostHow::Promotion | LostHow::OutdatedMaster => back.promotion_of(*owner),
+            LostHow::Given => None,
+            LostHow::FullSync | LostHow::Restart => {
+                back.start_of_process(back.names.actor_of(*owner)?)
+            }
+        },
+        Hazard::TwoMasters { owner, .. } => back.promotion_of(*owner),
+        Hazard::StaleRead { .. } | Hazard::StaleReplica { .. } | Hazard::LockHeldTwice { .. } => {
+            None
+        }
+    }
+}
+
+fn is_down(fact: &Fact) -> bool {
+    matches!(fact, Fact::StateChanged { to: Health::Fail, .. })
+}
+
+/// Whether `fact` can return the cluster state to ok.
+fn is_relief(fact: &Fact) -> bool {
+    matches!(fact, Fact::SlotsMoved { .. } | Fact::BecameMaster { .. } | Fact::FailCleared { .. })
+}
+
+#[cfg(test)]
+mod tests;

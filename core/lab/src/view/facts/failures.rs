@@ -1,0 +1,141 @@
+//! Presentation of facts about failure detection and the cluster state.
+
+use hashslot_base::NodeId;
+use hashslot_node::{Fact, FailCleared, Health, StateHeld, StateReason};
+
+use super::{Account, Speaker};
+use crate::view::log::{Line, NOTICE, VERBOSE, WARNING};
+use crate::view::rules;
+use crate::view::sentence::{Sentence, Words, counted, spoken_ms};
+
+pub(super) const ACCOUNT: Account = Account { sentence, words: WORDS, rule, lines };
+
+fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
+    let quorum = |key: &str, peer: &NodeId, have: &u64, needed: &u64| {
+        by.about(key, *peer).with("have", counted(*have, "master")).with("needed", needed)
+    };
+    match fact {
+        Fact::PfailSet { peer, silent_ms, .. } => {
+            by.about("pfail-set", *peer).with("silent", spoken_ms(*silent_ms))
+        }
+        Fact::PfailCleared { peer } => by.about("pfail-cleared", *peer),
+        Fact::ReportAdded { peer, by: told, .. } => {
+            by.about("report-added", *peer).with("by", by.name(*told))
+        }
+        Fact::ReportDropped { peer, by: told } => {
+            by.about("report-dropped", *peer).with("by", by.name(*told))
+        }
+        Fact::QuorumMissed { peer, have, needed } => quorum("quorum-missed", peer, have, needed),
+        Fact::FailSet { peer, have, needed } => quorum("fail-set", peer, have, needed),
+        Fact::FailHeard { peer, from } => {
+            by.about("fail-heard", *peer).with("from", by.name(*from))
+        }
+        Fact::FailCleared { peer, why } => match why {
+            FailCleared::ReplicaReachable => by.say("fail-cleared-replica"),
+            FailCleared::MasterWithoutSlots => by.say("fail-cleared-slotless"),
+            FailCleared::NobodyServesItsSlots => by.say("fail-cleared-nobody"),
+        }
+        .with("peer", by.name(*peer)),
+        Fact::FailKept { peer, .. } => by.about("fail-kept", *peer),
+        Fact::FailIgnored { about, .. } => by.about("fail-ignored", *about),
+        Fact::StateChanged { to, why } => state(*to, *why, by),
+        Fact::StateHeld { why: StateHeld::Writable, .. } => by.say("state-held-writable"),
+        Fact::StateHeld { why: StateHeld::Rejoin, .. } => by.say("state-held-rejoin"),
+        other => unreachable!("{other:?} is no fact about failures"),
+    }
+}
+
+fn state(to: Health, why: StateReason, by: &Speaker) -> Sentence {
+    match (to, why) {
+        (Health::Ok, _) | (Health::Fail, StateReason::AllCovered) => by.say("state-ok"),
+        (Health::Fail, StateReason::SlotUnassigned(slot)) => {
+            by.say("state-fail-slot").with("slot", slot)
+        }
+        (Health::Fail, StateReason::OwnerFailed(peer)) => by.about("state-fail-owner", peer),
+        (Health::Fail, StateReason::Minority { reachable, size }) => {
+            by.say("state-fail-minority").with("reachable", reachable).with("size", size)
+        }
+    }
+}
+
+fn rule(fact: &Fact) -> Option<&'static str> {
+    Some(match fact {
+        Fact::PfailSet { .. } => rules::CRON,
+        Fact::ReportAdded { .. } => rules::REPORT,
+        Fact::ReportDropped { .. } => rules::GOSSIP,
+        Fact::QuorumMissed { .. } | Fact::FailSet { .. } => rules::MARK,
+        Fact::FailCleared { .. } | Fact::FailKept { .. } => rules::CLEAR,
+        Fact::StateChanged { .. } | Fact::StateHeld { .. } => rules::STATE,
+        Fact::PfailCleared { .. } | Fact::FailHeard { .. } | Fact::FailIgnored { .. } => {
+            rules::PACKET
+        }
+        _ => return None,
+    })
+}
+
+fn lines(fact: &Fact) -> Vec<Line> {
+    match fact {
+        Fact::ReportAdded { peer, by, .. } => {
+            VERBOSE.says(format!("Node {by} reported node {peer} as not reachable."))
+        }
+        Fact::ReportDropped { peer, by } => {
+            VERBOSE.says(format!("Node {by} reported node {peer} is back online."))
+        }
+        Fact::FailSet { peer, .. } => {
+            NOTICE.says(format!("Marking node {peer} as failing (quorum reached)."))
+        }
+        Fact::FailHeard { peer, from } => {
+            NOTICE.says(format!("FAIL message received from {from} about {peer}"))
+        }
+        Fact::FailIgnored { from, about } => {
+            NOTICE.says(format!("Ignoring FAIL message from unknown node {from} about {about}"))
+        }
+        Fact::FailCleared { peer, why } => NOTICE.says(cleared(*peer, *why)),
+        Fact::StateChanged { to, .. } => {
+            let state = if *to == Health::Ok { "ok" } else { "fail" };
+            WARNING.says(format!("Cluster state changed: {state}"))
+        }
+        _ => Vec::new(),
+    }
+}
+
+fn cleared(peer: NodeId, why: FailCleared) -> String {
+    let what = match why {
+        FailCleared::ReplicaReachable => "replica is reachable again.",
+        FailCleared::MasterWithoutSlots => "master without slots is reachable again.",
+        FailCleared::NobodyServesItsSlots => {
+            "is reachable again and nobody is serving its slots after some time."
+        }
+    };
+    format!("Clear FAIL state for node {peer}: {what}")
+}
+
+const WORDS: Words = &[
+    (
+        "fail-cleared-nobody",
+        "{peer} answers {node} again and nobody took its slots: no longer FAIL.",
+    ),
+    ("fail-cleared-replica", "{peer} answers {node} again: no longer FAIL."),
+    ("fail-cleared-slotless", "{peer}, which owns no slots, answers {node} again: no longer FAIL."),
+    ("fail-heard", "{node} marks {peer} as FAIL: {from} has sent a FAIL message."),
+    ("fail-ignored", "{node} ignores a FAIL about {peer}: it does not know the sender."),
+    (
+        "fail-kept",
+        "{peer} answers {node} again, but stays FAIL: a replica may still take its slots.",
+    ),
+    ("fail-set", "{node} marks {peer} as FAIL and tells all nodes: {have} agree, {needed} needed."),
+    ("pfail-cleared", "{peer} answers {node} again: no longer PFAIL."),
+    ("pfail-set", "{node} marks {peer} as PFAIL: it has not answered for {silent}."),
+    ("quorum-missed", "{node} cannot mark {peer} as FAIL yet: {have} so far, {needed} needed."),
+    ("report-added", "{node} hears from {by} that {peer} does not answer."),
+    ("report-dropped", "{node} hears from {by} that {peer} is fine again."),
+    (
+        "state-fail-minority",
+        "{node} answers CLUSTERDOWN: it reaches {reachable} of {size} masters.",
+    ),
+    ("state-fail-owner", "{node} answers CLUSTERDOWN: {peer} has failed, and still owns slots."),
+    ("state-fail-slot", "{node} answers CLUSTERDOWN: slot {slot} has no owner."),
+    ("state-held-rejoin", "{node} waits before it serves again: it was in a minority."),
+    ("state-held-writable", "{node} waits 2 s after its start before it serves."),
+    ("state-ok", "{node} serves again: every slot has an owner that has not failed."),
+];

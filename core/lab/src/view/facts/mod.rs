@@ -1,0 +1,95 @@
+//! Presentation of facts: a sentence for the UI, lines for the server log, and the Redis function
+//! responsible.
+//!
+//! Each topic has one submodule, in which a new fact of that topic gets all three.
+
+mod elections;
+mod failures;
+mod manual_failover;
+mod membership;
+mod owners;
+mod replication;
+mod slot_migration;
+mod standalone;
+
+use hashslot_base::NodeId;
+use hashslot_node::{Fact, Topic};
+
+use super::log::{Line, of_notice};
+use super::names::Names;
+use super::sentence::{Sentence, Words};
+
+/// The formatters and templates for the facts of one topic.
+struct Account {
+    sentence: fn(&Fact, &Speaker) -> Sentence,
+    words: Words,
+    /// Returns the Redis function that decides a fact; `None` if the node only observes it.
+    rule: fn(&Fact) -> Option<&'static str>,
+    /// Returns a fact's log lines; empty if real Redis does not log it, or only at debug level.
+    lines: fn(&Fact) -> Vec<Line>,
+}
+
+/// The context for phrasing a fact: the name of the reporting node, and the names of all others.
+struct Speaker<'a> {
+    node: &'a str,
+    names: &'a Names,
+}
+
+impl Speaker<'_> {
+    fn say(&self, key: &str) -> Sentence {
+        Sentence::new(key).with("node", self.node)
+    }
+
+    /// Starts a sentence with its `node` and `peer` fields set.
+    fn about(&self, key: &str, peer: NodeId) -> Sentence {
+        self.say(key).with("peer", self.name(peer))
+    }
+
+    fn name(&self, id: NodeId) -> String {
+        self.names.node(id)
+    }
+}
+
+const NOTICES: Account = Account {
+    sentence: |_, by| by.say("logged"),
+    words: &[("logged", "{node} writes a line in its log.")],
+    rule: |_| None,
+    lines: |_| Vec::new(),
+};
+
+fn account(topic: Topic) -> &'static Account {
+    match topic {
+        Topic::Meeting => &membership::ACCOUNT,
+        Topic::Failures => &failures::ACCOUNT,
+        Topic::Elections => &elections::ACCOUNT,
+        Topic::Handover => &manual_failover::ACCOUNT,
+        Topic::Owners => &owners::ACCOUNT,
+        Topic::Moves => &slot_migration::ACCOUNT,
+        Topic::Replication => &replication::ACCOUNT,
+        Topic::Standalone => &standalone::ACCOUNT,
+        Topic::Notices => &NOTICES,
+    }
+}
+
+/// Returns the sentence that describes a fact reported by `node`.
+pub fn sentence_of(fact: &Fact, node: &str, names: &Names) -> Sentence {
+    (account(fact.topic()).sentence)(fact, &Speaker { node, names })
+}
+
+/// Returns the Redis function that decides `fact`, if any.
+pub fn rule_of(fact: &Fact) -> Option<&'static str> {
+    (account(fact.topic()).rule)(fact)
+}
+
+/// Returns the log lines for `fact` on the node that listens on `port`.
+pub fn lines_of(fact: &Fact, port: u16) -> Vec<Line> {
+    match fact {
+        Fact::Logged(notice) => of_notice(notice, port),
+        _ => (account(fact.topic()).lines)(fact),
+    }
+}
+
+/// Returns the template tables of all fact topics, each sorted by key.
+pub fn words() -> impl Iterator<Item = Words> {
+    Topic::ALL.into_iter().map(|topic| account(topic).words)
+}

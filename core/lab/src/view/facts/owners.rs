@@ -1,0 +1,190 @@
+//! Presentation of facts about epochs and slot ownership.
+
+use hashslot_base::NodeId;
+use hashslot_node::{EpochSet, Fact, ReplicaReason, UpdateIgnored};
+
+use super::{Account, Speaker};
+use crate::view::log::{Line, NOTICE, VERBOSE, WARNING, stale_claim};
+use crate::view::rules;
+use crate::view::sentence::{Sentence, Words, counted};
+
+pub(super) const ACCOUNT: Account = Account { sentence, words: WORDS, rule, lines };
+
+fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
+    match fact {
+        Fact::EpochRaised { from, to, by: peer } => {
+            by.say("epoch-raised").with("from", from).with("to", to).with("peer", by.name(*peer))
+        }
+        Fact::ConfigEpochLearned { peer, epoch } => {
+            by.about("config-epoch-learned", *peer).with("epoch", epoch)
+        }
+        Fact::ConfigEpochSet { epoch, why } => match why {
+            EpochSet::ByCommand => by.say("config-epoch-command"),
+            EpochSet::Alone => by.say("config-epoch-alone"),
+            EpochSet::Won => by.say("config-epoch-won"),
+            EpochSet::Collision { with } => by.about("config-epoch-collision", *with),
+        }
+        .with("epoch", epoch),
+        Fact::SlotsMoved { from, to, count, epoch, .. } => match from {
+            Some(from) => by.say("slots-moved").with("from", by.name(*from)),
+            None => by.say("slots-taken"),
+        }
+        .with("peer", by.name(*to))
+        .with("slots", counted(u64::from(*count), "slot"))
+        .with("epoch", epoch),
+        Fact::SlotsAssigned { count, .. } => {
+            by.say("slots-assigned").with("slots", counted(u64::from(*count), "slot"))
+        }
+        Fact::SlotsFreed { count, .. } => {
+            by.say("slots-freed").with("slots", counted(u64::from(*count), "slot"))
+        }
+        Fact::UpdateSent { to, about } => {
+            by.say("update-sent").with("to", by.name(*to)).with("peer", by.name(*about))
+        }
+        Fact::UpdateIgnored { about, why } => match why {
+            UpdateIgnored::AboutMyself => return by.say("update-ignored-self"),
+            UpdateIgnored::UnknownNode => by.say("update-ignored-unknown"),
+            UpdateIgnored::UnknownSender => by.say("update-ignored-sender"),
+            UpdateIgnored::NotNewer { known, reported } => {
+                by.say("update-ignored-newer").with("known", known).with("reported", reported)
+            }
+        }
+        .with("peer", by.name(*about)),
+        Fact::PeerRoleChanged { peer, master: Some(master) } => {
+            by.about("peer-now-replica", *peer).with("master", by.name(*master))
+        }
+        Fact::PeerRoleChanged { peer, master: None } => by.about("peer-now-master", *peer),
+        Fact::KeysDropped { count } => by.say("keys-dropped").with("keys", counted(*count, "key")),
+        Fact::FileRewritten { keys } => {
+            by.say("file-rewritten").with("keys", counted(*keys, "key"))
+        }
+        Fact::ShardChannelsClosed { count, slot } => by
+            .say("shard-channels-closed")
+            .with("channels", counted(*count, "shard channel"))
+            .with("slot", slot),
+        Fact::BecameMaster { of, epoch, slots } => by
+            .about("became-master", *of)
+            .with("slots", counted(u64::from(*slots), "slot"))
+            .with("epoch", epoch),
+        Fact::BecameReplica { of, why } => match why {
+            ReplicaReason::ByCommand => by.say("became-replica-command"),
+            ReplicaReason::SlotsTaken => by.say("became-replica-slots"),
+            ReplicaReason::SubReplica => by.say("became-replica-sub"),
+            ReplicaReason::Migration => by.say("became-replica-migration"),
+        }
+        .with("peer", by.name(*of)),
+        other => unreachable!("{other:?} is no fact about ownership"),
+    }
+}
+
+fn rule(fact: &Fact) -> Option<&'static str> {
+    Some(match fact {
+        Fact::ConfigEpochSet { why, .. } => match why {
+            EpochSet::ByCommand => rules::COMMAND,
+            EpochSet::Alone => rules::ALONE,
+            EpochSet::Won => rules::ELECTION,
+            EpochSet::Collision { .. } => rules::COLLISION,
+        },
+        Fact::SlotsMoved { .. } => rules::SLOTS,
+        Fact::SlotsAssigned { .. } | Fact::SlotsFreed { .. } => rules::COMMAND,
+        Fact::UpdateSent { .. } => rules::UPDATE,
+        Fact::KeysDropped { .. } => rules::DROPPED_KEYS,
+        Fact::ShardChannelsClosed { .. } => rules::SHARD_CHANNELS,
+        Fact::BecameMaster { .. } => rules::REPLACE,
+        Fact::BecameReplica { why, .. } => match why {
+            ReplicaReason::ByCommand => rules::COMMAND,
+            ReplicaReason::SlotsTaken | ReplicaReason::SubReplica => rules::SLOTS,
+            ReplicaReason::Migration => rules::MIGRATION,
+        },
+        Fact::EpochRaised { .. }
+        | Fact::ConfigEpochLearned { .. }
+        | Fact::UpdateIgnored { .. }
+        | Fact::PeerRoleChanged { .. } => rules::PACKET,
+        _ => return None,
+    })
+}
+
+fn lines(fact: &Fact) -> Vec<Line> {
+    match fact {
+        Fact::ConfigEpochSet { epoch, why } => epoch_set(*epoch, *why),
+        Fact::UpdateSent { to, about } => stale_claim(*to, *about),
+        Fact::UpdateIgnored { why: UpdateIgnored::AboutMyself, .. } => {
+            WARNING.says("Discarding UPDATE message about myself.")
+        }
+        Fact::BecameReplica { of, why } => became_replica(*of, *why),
+        Fact::FileRewritten { .. } => [
+            NOTICE.says("Background AOF rewrite terminated with success"),
+            NOTICE.says("Background AOF rewrite finished successfully"),
+        ]
+        .concat(),
+        _ => Vec::new(),
+    }
+}
+
+fn epoch_set(epoch: u64, why: EpochSet) -> Vec<Line> {
+    match why {
+        EpochSet::ByCommand => {
+            WARNING.says(format!("configEpoch set to {epoch} via CLUSTER SET-CONFIG-EPOCH"))
+        }
+        EpochSet::Alone => WARNING.says(format!("New configEpoch set to {epoch}")),
+        EpochSet::Won => {
+            WARNING.says(format!("configEpoch set to {epoch} after successful failover"))
+        }
+        EpochSet::Collision { with } => VERBOSE.says(format!(
+            "WARNING: configEpoch collision with node {with}. configEpoch set to {epoch}"
+        )),
+    }
+}
+
+fn became_replica(of: NodeId, why: ReplicaReason) -> Vec<Line> {
+    WARNING.says(match why {
+        ReplicaReason::ByCommand => return Vec::new(),
+        ReplicaReason::SlotsTaken => {
+            format!("Configuration change detected. Reconfiguring myself as a replica of {of}")
+        }
+        ReplicaReason::SubReplica => {
+            format!("I'm a sub-replica! Reconfiguring myself as a replica of grandmaster {of}")
+        }
+        ReplicaReason::Migration => format!("Migrating to orphaned master {of}"),
+    })
+}
+
+const WORDS: Words = &[
+    ("became-master", "{node} is now master in place of {peer}, with {slots} and epoch {epoch}."),
+    ("became-replica-command", "{node} becomes a replica of {peer}, by command."),
+    ("became-replica-migration", "{node} becomes a replica of {peer}, which had no replica left."),
+    ("became-replica-slots", "{node} has lost all its slots to {peer}, and becomes its replica."),
+    ("became-replica-sub", "{node}'s master is a replica itself: {node} follows {peer} instead."),
+    ("config-epoch-alone", "{node} takes config epoch {epoch}, without asking the other nodes."),
+    ("config-epoch-collision", "{node} has the same config epoch as {peer}, so it takes {epoch}."),
+    ("config-epoch-command", "{node} gets config epoch {epoch} by command."),
+    ("config-epoch-learned", "{node} hears that {peer} has config epoch {epoch}."),
+    ("config-epoch-won", "{node} takes epoch {epoch} as its config epoch."),
+    ("epoch-raised", "{node} hears of epoch {to} from {peer}; its own was {from}."),
+    (
+        "file-rewritten",
+        "{node} writes its append-only file again, with {keys}: lost slots are no longer in it.",
+    ),
+    ("keys-dropped", "{node} deletes {keys} of slots that it lost."),
+    ("peer-now-master", "{node} hears that {peer} is a master."),
+    ("peer-now-replica", "{node} hears that {peer} is a replica of {master}."),
+    (
+        "shard-channels-closed",
+        "{node} ends all subscriptions to {channels}: slot {slot} left its shard.",
+    ),
+    ("slots-assigned", "{node} takes {slots} without an owner."),
+    ("slots-freed", "{node} forgets the owner of {slots}."),
+    ("slots-moved", "{node} hears that {peer} now owns {slots} of {from}, with epoch {epoch}."),
+    ("slots-taken", "{node} hears that {peer} owns {slots} that had no owner, with epoch {epoch}."),
+    (
+        "update-ignored-newer",
+        "{node} ignores old news about {peer}: epoch {reported}, and it knows {known}.",
+    ),
+    ("update-ignored-self", "{node} ignores news about itself."),
+    (
+        "update-ignored-sender",
+        "{node} ignores news about {peer} from a node that it does not know.",
+    ),
+    ("update-ignored-unknown", "{node} ignores news about {peer}, which it does not know."),
+    ("update-sent", "{node} corrects {to} with an UPDATE: {peer} has a greater config epoch."),
+];

@@ -1,0 +1,135 @@
+//! Presentation of facts about replication and replica migration.
+
+use hashslot_node::{Fact, FullSyncReason, MigrationRefused};
+
+use super::{Account, Speaker};
+use crate::view::log::{Line, NOTICE, WARNING, addr, link_ended, snapshot_read};
+use crate::view::names::Names;
+use crate::view::rules;
+use crate::view::sentence::{Sentence, Words, counted};
+
+pub(super) const ACCOUNT: Account = Account { sentence, words: WORDS, rule, lines };
+
+fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
+    match fact {
+        Fact::OrphanSeen { master } => by.about("orphan-seen", *master),
+        Fact::MigrationRefused { master, why } => match why {
+            MigrationRefused::StateFail => by.say("migration-refused-state"),
+            MigrationRefused::Barrier { left, barrier } => {
+                by.say("migration-refused-barrier").with("left", left).with("barrier", barrier)
+            }
+            MigrationRefused::AnotherGoes { who } => {
+                by.say("migration-refused-other").with("who", by.name(*who))
+            }
+        }
+        .with("peer", by.name(*master)),
+        Fact::SyncAsked { of, offset, .. } => by.about("sync-asked", *of).with("offset", offset),
+        Fact::FullSyncStarted { replica, why } => match why {
+            FullSyncReason::FirstSync => by.say("full-sync-first"),
+            FullSyncReason::OtherHistory => by.say("full-sync-history"),
+            FullSyncReason::BeyondBacklog => by.say("full-sync-backlog"),
+        }
+        .with("peer", Names::addr(*replica)),
+        Fact::PartialSyncGranted { replica, missing, .. } => by
+            .say("partial-sync-granted")
+            .with("peer", Names::addr(*replica))
+            .with("missing", missing),
+        Fact::FullSyncDone { of, offset, keys } => by
+            .about("full-sync-done", *of)
+            .with("offset", offset)
+            .with("keys", counted(*keys, "key")),
+        Fact::PartialSyncDone { of, offset } => {
+            by.about("partial-sync-done", *of).with("offset", offset)
+        }
+        Fact::ReplicaOnline { replica } => {
+            by.say("replica-online").with("peer", Names::addr(*replica))
+        }
+        Fact::ReplicaLost { replica } => by.say("replica-lost").with("peer", Names::addr(*replica)),
+        Fact::MasterLinkLost { of, offset } => {
+            by.about("master-link-lost", *of).with("offset", offset)
+        }
+        Fact::MasterTimedOut { of } => by.about("master-timed-out", *of),
+        other => unreachable!("{other:?} is no fact about replication"),
+    }
+}
+
+fn rule(fact: &Fact) -> Option<&'static str> {
+    Some(match fact {
+        Fact::OrphanSeen { .. } | Fact::MigrationRefused { .. } => rules::MIGRATION,
+        Fact::SyncAsked { .. } | Fact::FullSyncDone { .. } | Fact::PartialSyncDone { .. } => {
+            rules::SYNC
+        }
+        Fact::FullSyncStarted { .. } | Fact::PartialSyncGranted { .. } => rules::RESYNC,
+        Fact::MasterTimedOut { .. } => rules::REPLICATION_CRON,
+        _ => return None,
+    })
+}
+
+fn lines(fact: &Fact) -> Vec<Line> {
+    match fact {
+        Fact::SyncAsked { replid: Some(replid), offset, .. } => NOTICE
+            .says(format!("Trying a partial resynchronization (request {replid}:{}).", offset + 1)),
+        Fact::SyncAsked { replid: None, .. } => {
+            NOTICE.says("Partial resynchronization not possible (no cached master)")
+        }
+        Fact::FullSyncStarted { replica, .. } => {
+            NOTICE.says(format!("Replica {} asks for synchronization", addr(*replica)))
+        }
+        Fact::PartialSyncGranted { replica, from, missing } => [
+            NOTICE.says(format!("Replica {} asks for synchronization", addr(*replica))),
+            NOTICE.says(format!(
+                "Partial resynchronization request from {} accepted. \
+                 Sending {missing} bytes of backlog starting from offset {}.",
+                addr(*replica),
+                from + 1
+            )),
+        ]
+        .concat(),
+        Fact::FullSyncDone { keys, .. } => [
+            NOTICE.says("MASTER <-> REPLICA sync: Flushing old data"),
+            NOTICE.says("MASTER <-> REPLICA sync: Loading DB in memory"),
+            snapshot_read(*keys),
+            NOTICE.says("MASTER <-> REPLICA sync: Finished with success"),
+        ]
+        .concat(),
+        Fact::PartialSyncDone { .. } => {
+            NOTICE.says("MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization.")
+        }
+        Fact::ReplicaOnline { replica } => {
+            NOTICE.says(format!("Synchronization with replica {} succeeded", addr(*replica)))
+        }
+        Fact::ReplicaLost { replica } => {
+            WARNING.says(format!("Connection with replica {} lost.", addr(*replica)))
+        }
+        Fact::MasterLinkLost { .. } => link_ended(),
+        Fact::MasterTimedOut { .. } => WARNING.says("MASTER timeout: no data nor PING received..."),
+        _ => Vec::new(),
+    }
+}
+
+const WORDS: Words = &[
+    ("full-sync-backlog", "{node} will send {peer} a full copy: the backlog is too short."),
+    ("full-sync-done", "{node} has a full copy of {peer}'s data: {keys}, offset {offset}."),
+    ("full-sync-first", "{node} will send {peer} a full copy: it has no data to continue from."),
+    ("full-sync-history", "{node} will send {peer} a full copy: they share no history."),
+    ("master-link-lost", "{node} loses the stream of its master {peer} at offset {offset}."),
+    ("master-timed-out", "{node} has received nothing from its master {peer} for too long."),
+    (
+        "migration-refused-barrier",
+        "{node} stays: {peer} has no replica, but its own master must keep {barrier} of {left}.",
+    ),
+    (
+        "migration-refused-other",
+        "{node} does not move to {peer}, which has no replica: {who} has the smaller id.",
+    ),
+    (
+        "migration-refused-state",
+        "{node} does not move to {peer}, which has no replica: the cluster state is fail.",
+    ),
+    ("orphan-seen", "{node} sees that {peer} has no replica left."),
+    ("partial-sync-done", "{node} continues the stream of {peer} at offset {offset}."),
+    ("partial-sync-granted", "{node} sends {peer} only the {missing} bytes that it missed."),
+    ("replica-lost", "{node} loses the connection to its replica {peer}."),
+    ("replica-online", "The replica {peer} of {node} is online now."),
+    ("sync-asked", "{node} asks {peer} for the stream from offset {offset} on."),
+];

@@ -1,0 +1,103 @@
+//! Presentation of facts about slot and key migration.
+
+use hashslot_base::{NodeId, Slot};
+use hashslot_node::{Fact, ImportReason, MigrationFailure};
+
+use super::{Account, Speaker};
+use crate::view::log::{Line, WARNING};
+use crate::view::rules;
+use crate::view::sentence::{Sentence, Words, counted};
+
+pub(super) const ACCOUNT: Account = Account { sentence, words: WORDS, rule, lines };
+
+fn sentence(fact: &Fact, by: &Speaker) -> Sentence {
+    let keys = |key: &str, slot: &Slot, to_port: &u16, count: &u64| {
+        let say = by.say(key).with("slot", slot).with("peer", to_port);
+        say.with("keys", counted(*count, "key"))
+    };
+    let slots = |key: &str, count: &u16, first: &Slot, to: &NodeId| {
+        let say = by.say(key).with("slots", counted(u64::from(*count), "slot"));
+        say.with("slot", first).with("peer", by.name(*to))
+    };
+    match fact {
+        Fact::SlotMigrating { slot, to } => {
+            by.say("slot-migrating").with("slot", slot).with("peer", by.name(*to))
+        }
+        Fact::SlotImporting { slot, from, why } => match why {
+            ImportReason::ByCommand => by.say("slot-importing"),
+            ImportReason::KeysFound => by.say("slot-importing-found"),
+        }
+        .with("slot", slot)
+        .with("peer", by.name(*from)),
+        Fact::SlotClosed { slot } => by.say("slot-closed").with("slot", slot),
+        Fact::SlotGiven { slot, to, .. } => {
+            by.say("slot-given").with("slot", slot).with("peer", by.name(*to))
+        }
+        Fact::SlotTakenForKeys { slot } => by.say("slot-taken-for-keys").with("slot", slot),
+        Fact::MigrationStarted { slot, to_port, count } => {
+            keys("migration-started", slot, to_port, count)
+        }
+        Fact::KeysMigrated { slot, to_port, count } => keys("keys-migrated", slot, to_port, count),
+        Fact::KeysCopied { slot, to_port, count } => keys("keys-copied", slot, to_port, count),
+        Fact::MigrationFailed { slot, to_port, why } => match why {
+            MigrationFailure::Unreachable => by.say("migration-unreachable"),
+            MigrationFailure::Silent => by.say("migration-silent"),
+            MigrationFailure::Refused => by.say("migration-refused"),
+        }
+        .with("slot", slot)
+        .with("peer", to_port),
+        Fact::SlotsLeaving { count, first, to } => slots("slots-leaving", count, first, to),
+        Fact::SlotsKept { count, first, to } => slots("slots-kept", count, first, to),
+        other => unreachable!("{other:?} is no fact about moving slots"),
+    }
+}
+
+fn rule(fact: &Fact) -> Option<&'static str> {
+    Some(match fact {
+        Fact::MigrationStarted { .. }
+        | Fact::KeysMigrated { .. }
+        | Fact::KeysCopied { .. }
+        | Fact::MigrationFailed { .. } => rules::MIGRATE,
+        Fact::SlotTakenForKeys { .. }
+        | Fact::SlotImporting { why: ImportReason::KeysFound, .. } => rules::VERIFY,
+        Fact::SlotMigrating { .. }
+        | Fact::SlotImporting { .. }
+        | Fact::SlotClosed { .. }
+        | Fact::SlotGiven { .. }
+        | Fact::SlotsLeaving { .. }
+        | Fact::SlotsKept { .. } => rules::COMMAND,
+        _ => return None,
+    })
+}
+
+fn lines(fact: &Fact) -> Vec<Line> {
+    match fact {
+        Fact::SlotTakenForKeys { slot } => WARNING
+            .says(format!("I have keys for unassigned slot {slot}. Taking responsibility for it.")),
+        Fact::SlotImporting { slot, why: ImportReason::KeysFound, .. } => WARNING.says(format!(
+            "I have keys for slot {slot}, but the slot is assigned to another node. \
+             Setting it to importing state."
+        )),
+        _ => Vec::new(),
+    }
+}
+
+const WORDS: Words = &[
+    ("keys-copied", "{node} has copied {keys} of slot {slot} to {peer}."),
+    ("keys-migrated", "{node} deletes {keys} of slot {slot}: {peer} has them now."),
+    ("migration-refused", "{peer} does not take all keys of slot {slot} from {node}."),
+    ("migration-silent", "{node} stops moving keys of slot {slot}: {peer} does not answer."),
+    ("migration-started", "{node} sends {keys} of slot {slot} to {peer}, and waits."),
+    ("migration-unreachable", "{node} cannot move keys of slot {slot}: it cannot reach {peer}."),
+    ("slot-closed", "{node} closes slot {slot}: it is no longer migrating or importing."),
+    ("slot-given", "{node} sets {peer} as the owner of slot {slot}, by command."),
+    ("slot-importing", "{node} marks slot {slot} as importing from {peer}."),
+    (
+        "slot-importing-found",
+        "{node} has keys of slot {slot}, which {peer} owns, and marks it as importing.",
+    ),
+    ("slot-migrating", "{node} marks slot {slot} as migrating to {peer}."),
+    ("slot-taken-for-keys", "{node} has keys of slot {slot}, which has no owner, and takes it."),
+    ("slots-kept", "{node} stops moving {slots} to {peer}, and still owns slot {slot}."),
+    ("slots-leaving", "{node} begins to move {slots} to {peer}, starting with slot {slot}."),
+];

@@ -1,0 +1,228 @@
+//! A node's log: the lines that a real server would have written.
+//!
+//! Operators have to learn to read Redis logs. Each fact that a node records maps to log lines with
+//! the level and exact text of Redis 7.0.15. A fact that real Redis does not log, or logs only at
+//! debug level, has no line.
+//!
+//! The format (Redis 7.0, `server.c: serverLogRaw`): `PID:ROLE DAY MONTH YEAR TIME LEVEL TEXT`. The
+//! role is C before the server is initialized, then M or S, and always X for a Sentinel; the level
+//! is `-` (verbose), `*` (notice) or `#` (warning).
+//!
+//! Differences from Redis: the PID is synthetic and changes with each start; timestamps use the
+//! world's clock, not the node's; the remote ports of connections are synthetic.
+
+mod disk;
+mod lines;
+mod notices;
+
+pub(super) use lines::{
+    Line, NOTICE, VERBOSE, WARNING, addr, link_ended, snapshot_read, stale_claim,
+};
+pub(super) use notices::of_notice;
+
+use std::collections::BTreeMap;
+
+use hashslot_base::{ActorId, Addr, ConnId, Time};
+use hashslot_node::{Fact, Notice, Service, process_id};
+use hashslot_sim::World;
+use hashslot_sim::event::{Event, EventKind, Life};
+use hashslot_sim::trace::Trace;
+
+use super::facts::lines_of;
+
+/// Returns a node's log lines, across restarts, as far back as the trace goes.
+pub fn log_of(world: &World, trace: &Trace, owner: ActorId, port: u16) -> Vec<String> {
+    let (peers, lines) = (BTreeMap::default(), Vec::new());
+    let own = || trace.from(trace.start()).filter(|event| event.id.owner == owner);
+    let server = world.server(owner);
+    let role_now = if server.is_some_and(|server| !server.node.is_master()) { 'S' } else { 'M' };
+    let role = own().find_map(role_before).unwrap_or(role_now);
+    // Count the process starts that precede the retained trace.
+    let later = own().filter(|event| matches!(event.kind, EventKind::Life(Life::Started)));
+    let now = server.map_or(0, |server| server.incarnation);
+    let starts = (now + 1).saturating_sub(later.count() as u32);
+    let is_sentinel = server.is_some_and(|server| server.node.is_sentinel());
+    let mut writer = Writer { world, port, starts, role, is_sentinel, peers, lines };
+    own().for_each(|event| writer.take(event));
+    writer.lines
+}
+
+/// Returns the log lines for `fact` on the node that listens on `port`, each as a level mark and
+/// text.
+pub fn log_lines_of(fact: &Fact, port: u16) -> Vec<String> {
+    let lines = lines_of(fact, port).into_iter();
+    lines.map(|(level, text)| format!("{} {text}", level.mark())).collect()
+}
+
+/// Returns the role that the node must have had before `event`, if the event implies it. Needed
+/// because the trace may begin after the process started.
+fn role_before(event: &Event) -> Option<char> {
+    let EventKind::Fact(fact) = &event.kind else { return None };
+    match **fact {
+        Fact::Logged(Notice::OffersHistory | Notice::Started { .. } | Notice::StartedAlone) => {
+            Some('M')
+        }
+        Fact::MasterLinkLost { .. }
+        | Fact::MasterTimedOut { .. }
+        | Fact::ElectionScheduled { .. }
+        | Fact::BecameMaster { .. }
+        | Fact::Logged(Notice::MasterLeft | Notice::Connects { .. } | Notice::ConnectFired) => {
+            Some('S')
+        }
+        _ => None,
+    }
+}
+
+struct Writer<'a> {
+    world: &'a World,
+    port: u16,
+    starts: u32,
+    role: char,
+    is_sentinel: bool,
+    /// The peer of each outgoing bus connection.
+    peers: BTreeMap<ConnId, ActorId>,
+    lines: Vec<String>,
+}
+
+impl Writer<'_> {
+    fn take(&mut self, event: &Event) {
+        match &event.kind {
+            EventKind::Life(Life::Started) => self.start(event.at),
+            EventKind::Life(Life::Failed) => {
+                self.start(event.at);
+                let line = WARNING.says("Unrecoverable error: corrupted cluster config file.");
+                self.write(event.at, line);
+                self.starts -= 1;
+            }
+            EventKind::Accepted { conn, service: Service::Bus, .. } => {
+                let text = format!("Accepting cluster node connection from {}", from(*conn));
+                self.write(event.at, VERBOSE.says(text));
+            }
+            EventKind::Accepted { conn, service: Service::Client, .. } => {
+                self.write(event.at, VERBOSE.says(format!("Accepted {}", from(*conn))));
+            }
+            EventKind::Connecting { conn, to: Some(to), service: Service::Bus } => {
+                self.peers.insert(*conn, *to);
+            }
+            EventKind::LinkRefused { conn } => {
+                let refused = self.peers.remove(conn).and_then(|to| self.refused(to));
+                self.write(event.at, refused.unwrap_or_default());
+            }
+            EventKind::Fact(fact) => {
+                self.change_role(fact);
+                self.write(event.at, lines_of(fact, self.port));
+            }
+            _ => {}
+        }
+    }
+
+    /// Writes the startup lines that precede loading the node's identity.
+    fn start(&mut self, at: Time) {
+        self.starts += 1;
+        self.peers.clear();
+        self.role = 'C';
+        let version = "version=7.0.15, bits=64, commit=00000000, modified=0";
+        let started = format!("Redis {version}, pid={}, just started", self.pid());
+        self.write(at, WARNING.says("oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo"));
+        self.write(at, WARNING.says(started));
+        self.write(at, WARNING.says("Configuration loaded"));
+        self.role = 'M';
+        self.write(at, NOTICE.says("monotonic clock: POSIX clock_gettime"));
+    }
+
+    /// Returns the log line for a refused connection to a peer's bus port.
+    fn refused(&self, to: ActorId) -> Option<Vec<Line>> {
+        let (_, port, server) = self.world.servers().find(|(actor, ..)| *actor == to)?;
+        let (id, at) = (server.node.id(), Addr::loopback(port.number()));
+        let (ip, port) = (at.ip, at.bus_port);
+        let text = format!("Connection with Node {id} at {ip}:{port} failed: Connection refused");
+        Some(VERBOSE.says(text))
+    }
+
+    /// Updates the role letter. A process counts as a replica from the moment it is given a master.
+    fn change_role(&mut self, fact: &Fact) {
+        match fact {
+            Fact::Logged(Notice::OffersHistory | Notice::Connects { .. }) => self.role = 'S',
+            Fact::Logged(Notice::MasterLeft | Notice::SecondId { .. })
+            | Fact::BecameMaster { .. } => self.role = 'M',
+            _ => {}
+        }
+    }
+
+    fn pid(&self) -> u32 {
+        process_id(self.port, self.starts.saturating_sub(1))
+    }
+
+    fn write(&mut self, at: Time, lines: Vec<Line>) {
+        let (pid, role) = (self.pid(), if self.is_sentinel { 'X' } else { self.role });
+        let millis = (self.world.epoch().micros() + at.micros()) / 1_000;
+        self.lines.extend(lines.into_iter().map(|(level, text)| {
+            format!("{pid}:{role} {} {} {text}", date_text(millis), level.mark())
+        }));
+    }
+}
+
+/// Returns a synthetic remote address for a connection.
+fn from(conn: ConnId) -> String {
+    const FIRST: u32 = 32_768;
+    format!("127.0.0.1:{}", FIRST + conn.0 % 28_000)
+}
+
+const MONTHS: [&str; 12] =
+    ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+
+/// Formats a Unix time in milliseconds as `Thu Nov 26 20:50:18 2026`.
+pub(super) fn calendar_text(millis: u64) -> String {
+    const DAYS: [&str; 7] = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"];
+    let (days, seconds) = (millis / 86_400_000, millis / 1_000 % 86_400);
+    let (year, month, day) = civil(days);
+    let (weekday, month) = (DAYS[(days % 7) as usize], MONTHS[month as usize - 1]);
+    let time = format!("{:02}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60);
+    format!("{weekday} {month} {day:2} {time} {year}")
+}
+
+/// Formats a Unix time in milliseconds as `26 Nov 2026 20:50:18.188`.
+fn date_text(millis: u64) -> String {
+    let (days, of_day) = (millis / 86_400_000, millis % 86_400_000);
+    let (year, month, day) = civil(days);
+    let (seconds, millis) = (of_day / 1_000, of_day % 1_000);
+    let month = MONTHS[month as usize - 1];
+    format!(
+        "{day:02} {month} {year} {:02}:{:02}:{:02}.{millis:03}",
+        seconds / 3_600,
+        seconds / 60 % 60,
+        seconds % 60
+    )
+}
+
+/// Converts days since the Unix epoch to `(year, month, day)`, using years that begin in March.
+fn civil(days: u64) -> (u64, u64, u64) {
+    const DAYS_TO_EPOCH: u64 = 719_468;
+    const DAYS_OF_ERA: u64 = 146_097;
+    let days = days + DAYS_TO_EPOCH;
+    let (era, of_era) = (days / DAYS_OF_ERA, days % DAYS_OF_ERA);
+    let year = (of_era - of_era / 1_460 + of_era / 36_524 - of_era / 146_096) / 365;
+    let of_year = of_era - (365 * year + year / 4 - year / 100);
+    let shifted = (5 * of_year + 2) / 153;
+    let day = of_year - (153 * shifted + 2) / 5 + 1;
+    let month = if shifted < 10 { shifted + 3 } else { shifted - 9 };
+    (year + era * 400 + u64::from(month <= 2), month, day)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn dates_are_those_of_the_calendar() {
+        for (seconds, text) in [
+            (0, "01 Jan 1970 00:00:00.000"),
+            (951_782_400, "29 Feb 2000 00:00:00.000"),
+            (1_767_225_600, "01 Jan 2026 00:00:00.000"),
+            (1_795_726_024, "26 Nov 2026 20:47:04.000"),
+            (4_107_542_400, "01 Mar 2100 00:00:00.000"),
+        ] {
+            assert_eq!(date_text(seconds * 1_000), text);
+        }
+    }
+}

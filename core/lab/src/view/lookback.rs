@@ -1,0 +1,292 @@
+//! Backward searches of the trace for the reason behind an event.
+//!
+//! The trace records only an event's immediate cause. These searches find what a user would call
+//! the reason: the latest earlier fact of some kind, on the same node or another. They return trace
+//! positions; [`super::explain`] selects the search for each kind of event.
+
+use hashslot_base::{ActorId, NodeId};
+use hashslot_node::{ElectionImpossible, Fact};
+use hashslot_sim::client::ClientNote;
+use hashslot_sim::event::{Event, EventKind, Life};
+use hashslot_sim::step::{Port, Step};
+use hashslot_sim::trace::Trace;
+
+use super::names::Names;
+
+/// The reason for an event, as trace positions: the next event in the causal chain, and
+/// contributing events.
+#[derive(Default)]
+pub struct Reason {
+    pub next: Option<usize>,
+    pub beside: Vec<usize>,
+}
+
+impl From<Option<usize>> for Reason {
+    fn from(next: Option<usize>) -> Reason {
+        Reason { next, beside: Vec::new() }
+    }
+}
+
+/// A backward search of the trace from the event at `position`, which belongs to `owner`.
+pub struct Back<'a> {
+    pub trace: &'a Trace,
+    pub names: &'a Names,
+    pub position: usize,
+    pub owner: ActorId,
+}
+
+impl Back<'_> {
+    fn last(&self, found: impl Fn(&Event) -> bool) -> Option<usize> {
+        let earlier = self.trace.start()..self.position;
+        earlier.rev().find(|&at| self.trace.get(at).is_some_and(&found))
+    }
+
+    fn is_of(&self, event: &Event, id: NodeId) -> bool {
+        self.names.actor_of(id) == Some(event.id.owner)
+    }
+
+    pub fn last_fact(&self, owner: ActorId, found: impl Fn(&Fact) -> bool) -> Option<usize> {
+        self.last(|event| event.id.owner == owner && fact_of(event).is_some_and(&found))
+    }
+
+    /// Finds the owner's latest fact that satisfies `found`.
+    pub fn own(&self, found: impl Fn(&Fact) -> bool) -> Option<usize> {
+        self.last_fact(self.owner, found)
+    }
+
+    /// Finds the latest fact of `node` that satisfies `found`.
+    fn fact_at(&self, node: NodeId, found: impl Fn(&Fact) -> bool) -> Option<usize> {
+        self.last_fact(self.names.actor_of(node)?, found)
+    }
+
+    /// Finds where the owner marked `peer` as FAIL; if it did so on a FAIL message, the quorum
+    /// decision behind that.
+    pub fn failure_of(&self, peer: NodeId) -> Option<usize> {
+        let known = self.own(|fact| {
+            matches!(fact, Fact::FailSet { peer: of, .. } | Fact::FailHeard { peer: of, .. }
+                if *of == peer)
+        })?;
+        match self.trace.get(known).and_then(fact_of) {
+            Some(Fact::FailHeard { .. }) => self.verdict_on(peer).or(Some(known)),
+            _ => Some(known),
+        }
+    }
+
+    /// Finds the latest event in which any node marked `peer` as FAIL by quorum.
+    pub fn verdict_on(&self, peer: NodeId) -> Option<usize> {
+        self.last(
+            |event| matches!(fact_of(event), Some(Fact::FailSet { peer: of, .. }) if *of == peer),
+        )
+    }
+
+    /// Finds the start of the owner's election for `epoch`, with the votes received as contributing
+    /// events.
+    pub fn election(&self, epoch: u64) -> Reason {
+        self.election_with(epoch, |&at| self.is_vote(at))
+    }
+
+    /// Finds the start of the owner's election for `epoch`, with the votes and denials as
+    /// contributing events.
+    pub fn failed_election(&self, epoch: u64) -> Reason {
+        self.election_with(epoch, |&at| self.is_vote(at) || self.is_refusal(at))
+    }
+
+    fn election_with(&self, epoch: u64, is_answer: impl Fn(&usize) -> bool) -> Reason {
+        let is_start =
+            |fact: &Fact| matches!(fact, Fact::ElectionStarted { epoch: of, .. } if *of == epoch);
+        let next = self.own(is_start);
+        let since = next.map_or(0..0, |start| start..self.position);
+        Reason { next, beside: since.filter(is_answer).collect() }
+    }
+
+    fn is_vote(&self, at: usize) -> bool {
+        self.trace.get(at).is_some_and(|event| {
+            event.id.owner == self.owner
+                && matches!(fact_of(event), Some(Fact::VoteReceived { .. }))
+        })
+    }
+
+    /// Whether the event at `at` denies the owner a vote.
+    fn is_refusal(&self, at: usize) -> bool {
+        let fact = self.trace.get(at).and_then(fact_of);
+        matches!(fact, Some(Fact::VoteRefused { to, .. })
+            if self.names.actor_of(*to) == Some(self.owner))
+    }
+
+    /// Finds the latest vote request of `node`.
+    pub fn request_of(&self, node: NodeId) -> Option<usize> {
+        self.fact_at(node, |fact| matches!(fact, Fact::ElectionStarted { .. }))
+    }
+
+    /// Finds the vote that `voter` granted in `epoch`.
+    pub fn vote_of(&self, voter: NodeId, epoch: u64) -> Option<usize> {
+        self.fact_at(
+            voter,
+            |fact| matches!(fact, Fact::VoteGranted { epoch: of, .. } if *of == epoch),
+        )
+    }
+
+    /// Finds the owner's PFAIL of `peer` that counted towards a quorum (a replica's does not
+    /// count), with the latest failure report as a contributing event.
+    pub fn suspicions(&self, peer: NodeId) -> Reason {
+        let report =
+            self.own(|fact| matches!(fact, Fact::ReportAdded { peer: of, .. } if *of == peer));
+        let own = self.own(|fact| matches!(fact, Fact::PfailSet { peer: of, .. } if *of == peer));
+        Reason { next: own.or(report), beside: report.into_iter().collect() }
+    }
+
+    /// Finds the latest step of the owner's manual failover (accepted or caught up), unless that
+    /// failover has ended since.
+    pub fn command(&self) -> Option<usize> {
+        let at = self.own(|fact| {
+            matches!(
+                fact,
+                Fact::FailoverAccepted { .. }
+                    | Fact::CaughtUp { .. }
+                    | Fact::FailoverTimedOut { .. }
+                    | Fact::BecameMaster { .. }
+            )
+        })?;
+        let ready = matches!(
+            self.trace.get(at).and_then(fact_of),
+            Some(Fact::CaughtUp { .. } | Fact::FailoverAccepted { .. })
+        );
+        ready.then_some(at)
+    }
+
+    /// Finds where `master` paused writes for a manual failover.
+    pub fn handover_of(&self, master: NodeId) -> Option<usize> {
+        self.fact_at(master, |fact| matches!(fact, Fact::HandoverBegun { .. }))
+    }
+
+    /// Finds where `replica` accepted CLUSTER FAILOVER.
+    pub fn wish_of(&self, replica: NodeId) -> Option<usize> {
+        self.fact_at(replica, |fact| matches!(fact, Fact::FailoverAccepted { .. }))
+    }
+
+    /// Finds the latest event in which the owner marked any node as FAIL.
+    pub fn last_failure(&self) -> Option<usize> {
+        self.own(|fact| matches!(fact, Fact::FailSet { .. } | Fact::FailHeard { .. }))
+    }
+
+    /// Finds the owner's latest `ElectionImpossible` fact with the same kind of reason as `why`.
+    pub fn same_hindrance(&self, why: ElectionImpossible) -> Option<usize> {
+        let kind = std::mem::discriminant(&why);
+        self.own(|fact| {
+            matches!(fact, Fact::ElectionImpossible { why, .. }
+                if std::mem::discriminant(why) == kind)
+        })
+    }
+
+    /// Finds where node `by` marked `peer` as PFAIL.
+    pub fn pfail_at(&self, by: NodeId, peer: NodeId) -> Option<usize> {
+        self.last(|event| {
+            matches!(fact_of(event), Some(Fact::PfailSet { peer: of, .. }) if *of == peer)
+                && self.is_of(event, by)
+        })
+    }
+
+    /// Finds why `peer` stopped responding: the latest stop or pause of its process, or network
+    /// fault step.
+    pub fn silence_of(&self, peer: NodeId) -> Option<usize> {
+        self.last(|event| match &event.kind {
+            EventKind::Life(life) => is_end(*life) && self.is_of(event, peer),
+            EventKind::Step(step) => self.parts(step, peer),
+            _ => false,
+        })
+    }
+
+    /// Whether `step` injects a network fault between the owner and `peer`. Any partition counts.
+    fn parts(&self, step: &Step, peer: NodeId) -> bool {
+        let ends = match *step {
+            Step::Partition(_) => return true,
+            Step::Cut { from, to, .. } | Step::Slow { from, to, .. } => [from.node(), to.node()],
+            Step::Drop { from, to, .. } => [Some(from), Some(to)],
+            _ => return false,
+        };
+        let is_named = |actor| ends.iter().flatten().any(|&port| self.is_at(actor, port));
+        is_named(self.owner) && self.names.actor_of(peer).is_some_and(is_named)
+    }
+
+    fn is_at(&self, actor: ActorId, port: Port) -> bool {
+        self.names.actor(actor) == port.to_string()
+    }
+
+    /// Finds the latest exit, kill, crash or pause of `node`.
+    pub fn end_of(&self, node: ActorId) -> Option<usize> {
+        self.last(|event| match &event.kind {
+            EventKind::Life(life) => is_end(*life) && event.id.owner == node,
+            _ => false,
+        })
+    }
+
+    /// Finds why `peer` became reachable again: its process started or resumed, or the network was
+    /// healed.
+    pub fn return_of(&self, peer: NodeId) -> Option<usize> {
+        self.last(|event| match &event.kind {
+            EventKind::Life(life) => {
+                !is_end(*life) && *life != Life::Failed && self.is_of(event, peer)
+            }
+            EventKind::Step(step) => matches!(**step, Step::Heal(_)),
+            _ => false,
+        })
+    }
+
+    /// Finds why the owner's clock jumped: a clock step, or a pause of its process.
+    pub fn lost_time(&self) -> Option<usize> {
+        self.last(|event| match &event.kind {
+            EventKind::Life(Life::Paused) => event.id.owner == self.owner,
+            EventKind::Step(step) => {
+                matches!(**step, Step::Clock { node, .. } if self.is_at(self.owner, node))
+            }
+            _ => false,
+        })
+    }
+
+    /// Finds the latest process start of `node`.
+    pub fn start_of_process(&self, node: ActorId) -> Option<usize> {
+        let is_start = |kind: &EventKind| matches!(kind, EventKind::Life(Life::Started));
+        self.last(|event| event.id.owner == node && is_start(&event.kind))
+    }
+
+    pub fn promotion_of(&self, peer: NodeId) -> Option<usize> {
+        self.fact_at(peer, |fact| matches!(fact, Fact::BecameMaster { .. }))
+    }
+
+    pub fn demotion_of(&self, peer: NodeId) -> Option<usize> {
+        self.fact_at(peer, |fact| matches!(fact, Fact::BecameReplica { .. }))
+    }
+
+    /// Finds the latest step that set the owner's config parameter `name`.
+    pub fn setting(&self, name: &str) -> Option<usize> {
+        self.last(|event| match &event.kind {
+            EventKind::Step(step) => matches!(&**step, Step::Config { node, name: set, .. }
+                if self.is_at(self.owner, *node) && set.to_string() == name),
+            _ => false,
+        })
+    }
+
+    /// Returns the node to which the owner, a client, sent its latest command.
+    pub fn asked(&self) -> Option<ActorId> {
+        let earlier = (self.trace.start()..self.position).rev();
+        let events = earlier.filter_map(|at| self.trace.get(at));
+        let mut own = events.filter(|event| event.id.owner == self.owner);
+        let node = own.find_map(|event| {
+            let EventKind::Client(note) = &event.kind else { return None };
+            let ClientNote::Asked { node, .. } = &**note else { return None };
+            Some(node)
+        })?;
+        self.names.actor_named(&node.port().to_string())
+    }
+}
+
+pub fn fact_of(event: &Event) -> Option<&Fact> {
+    match &event.kind {
+        EventKind::Fact(fact) => Some(fact),
+        _ => None,
+    }
+}
+
+fn is_end(life: Life) -> bool {
+    matches!(life, Life::Exited | Life::Killed | Life::Crashed | Life::Paused)
+}

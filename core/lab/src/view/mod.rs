@@ -1,0 +1,68 @@
+//! View models: the plain data that a front end renders, in the learner's terms.
+//!
+//! A front end reads views and sends steps; it contains no Redis logic. Every view states whose
+//! perspective it shows.
+
+mod beliefs;
+pub mod english;
+mod events;
+mod explain;
+mod facts;
+mod flights;
+mod hashing;
+mod lineage;
+mod list;
+mod log;
+mod lookback;
+mod names;
+mod own_writes;
+mod preview;
+mod redirects;
+mod rules;
+pub mod scene;
+mod sentence;
+mod slot_map;
+mod stage;
+mod timeline;
+pub mod typing;
+mod writes;
+
+pub use beliefs::{BeliefOf, Beliefs, beliefs};
+pub use events::{named, sentence_of};
+pub use explain::{Because, why, why_belief, why_node};
+pub use flights::{Flight, Traffic, flights};
+pub use hashing::{Hashing, POLYNOMIAL, hashing, shifts};
+pub use list::{EventKinds, EventList, event_list};
+pub use log::{log_lines_of, log_of};
+pub use names::Names;
+pub use own_writes::{Fate, OwnWrite, own_writes};
+pub use preview::Nature;
+pub use redirects::{Redirected, redirects};
+pub use rules::{RULES, rule_of};
+pub use sentence::{Sentence, counted, spoken_ms};
+pub use slot_map::{SlotMap, owner_in, slot_map};
+pub use stage::{
+    Arc, Fault, NodeOnStage, OpinionOnStage, RoleOnStage, Stage, Truth, stage, stage_seen_by,
+};
+pub(crate) use timeline::is_fault;
+pub use timeline::{Direction, Filter, Moment, Moments, Told, is_news, next_shown, tell};
+pub use writes::{Copies, Follower, KEYS_MAX, Stream, Writes, writes};
+
+use hashslot_sim::World;
+
+impl Names {
+    /// Collects the names of all current and former actors of `world`.
+    pub fn of(world: &World) -> Names {
+        let mut names = Names::default();
+        for actor in world.actors() {
+            names.add_actor(actor, world.name(actor));
+        }
+        for (actor, id) in world.node_ids() {
+            names.add_id(id, actor);
+        }
+        for (actor, _, server) in world.servers().filter(|(.., it)| it.node.is_alone()) {
+            names.add_id(server.node.known_as(), actor);
+        }
+        names
+    }
+}

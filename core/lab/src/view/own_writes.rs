@@ -1,0 +1,499 @@
+//! Tracks the outcome of writes made by the user's own clients.
+//!
+//! An `OK` only says that one node had the write; this view shows which nodes have it now. The
+//! expected value is derived from the command and its reply, and compared with the current
+//! keyspaces. An overwritten write counts as lost if it never reached the master that acknowledged
+//! the later write. Only the reply is reported for commands whose effect depends on the previous
+//! value (such as APPEND), for values that expire, and for keys that a workload also writes.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use hashslot_base::{ActorId, Span, Time, quote_arg, slot_of_key};
+use hashslot_node::Fact;
+use hashslot_sim::World;
+use hashslot_sim::checker::slot_owner_candidates::Member;
+use hashslot_sim::client::{ClientNote, Then};
+use hashslot_sim::event::{Event, EventKind, Life};
+use hashslot_sim::step::Port;
+use hashslot_sim::trace::Trace;
+use hashslot_store::{Keyspace, Reply, row};
+use serde::{Deserialize, Serialize};
+
+use super::lineage;
+use super::names::Names;
+use super::preview::quoted;
+use super::slot_map::owner_in;
+use super::stage::{RoleOnStage, Stage, Truth};
+
+/// A write made by one of the user's own clients.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnWrite {
+    /// The trace position at which the command was last sent.
+    pub position: usize,
+    /// The time at which the command was last sent, since the cluster was formed.
+    pub elapsed: Span,
+    /// The client's name.
+    pub client: String,
+    /// The command line, with quoted arguments.
+    pub command: String,
+    /// The command's first key, quoted.
+    pub key: String,
+    /// The write's current status.
+    pub fate: Fate,
+}
+
+/// The status of a write at the displayed instant.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Fate {
+    /// No reply yet.
+    Open,
+    /// The reply was an error, or said that nothing changed.
+    Refused(String),
+    /// The connection closed without a reply; the write may or may not have been applied.
+    Unanswered,
+    /// Acknowledged by node `by`; the resulting value cannot be verified.
+    Acknowledged { by: u16 },
+    /// Acknowledged by node `by`, then overwritten by a later acknowledged write.
+    Replaced { by: u16 },
+    /// The slot's `owner` has the write, as do the running nodes in `copies`. If the key migrated
+    /// ahead of its slot, or the owner lost it but its replicas did not, `owner` is a node that may
+    /// own the slot later.
+    Kept { owner: u16, copies: Vec<u16> },
+    /// Acknowledged by node `by`, but held by neither the slot's owner nor any node that may become
+    /// its owner.
+    Lost { by: u16, owner: Option<u16>, copies: Vec<u16> },
+}
+
+/// The maximum number of writes reported; the newest are kept.
+const OWN_MAX: usize = 50;
+
+/// A write command that was sent, and the state of its reply.
+struct Asked {
+    position: usize,
+    at: Time,
+    client: ActorId,
+    args: Vec<Bytes>,
+    key: Bytes,
+    answer: Answer,
+}
+
+enum Answer {
+    Open,
+    Lost,
+    /// A reply from node `by`. `position` is that of the client's event.
+    Given {
+        by: u16,
+        reply: Reply,
+        position: usize,
+    },
+}
+
+/// Returns the most recent writes of the user's clients before trace position `until`, oldest
+/// first.
+pub fn own_writes(world: &World, trace: &Trace, stage: &Stage, until: usize) -> Vec<OwnWrite> {
+    let names = Names::of(world);
+    let asked = asked(trace, trace.start()..until.min(trace.len()));
+    let newest = newest(&asked);
+    let first = asked.len().saturating_sub(OWN_MAX);
+    let told = |(index, write): (usize, &Asked)| OwnWrite {
+        position: write.position,
+        elapsed: write.at.since(world.origin()),
+        client: names.actor(write.client).to_owned(),
+        command: write.args.iter().map(|arg| quote_arg(arg)).collect::<Vec<_>>().join(" "),
+        key: quote_arg(&write.key),
+        fate: fate((world, trace), stage, &asked[index..], newest.get(&write.key) == Some(&index)),
+    };
+    asked.iter().enumerate().skip(first).map(told).collect()
+}
+
+/// An acknowledged string write that the cluster has lost.
+pub(super) struct LostWrite {
+    /// The trace position of the request.
+    pub position: usize,
+    pub key: Bytes,
+    /// The port of the node that acknowledged the write.
+    pub by: u16,
+    pub bytes: Bytes,
+    /// `bytes`, formatted for display.
+    pub value: String,
+}
+
+/// Returns the lost writes among the client events at `positions`.
+pub(super) fn lost_writes(
+    world: &World,
+    trace: &Trace,
+    stage: &Stage,
+    positions: impl Iterator<Item = usize>,
+) -> Vec<LostWrite> {
+    let asked = asked(trace, positions);
+    let newest = newest(&asked);
+    let lost = |(index, write): (usize, &Asked)| {
+        let Answer::Given { reply, .. } = &write.answer else { return None };
+        let bytes = left_behind(write, reply)??;
+        let is_newest = newest.get(&write.key) == Some(&index);
+        let Fate::Lost { by, .. } = fate((world, trace), stage, &asked[index..], is_newest) else {
+            return None;
+        };
+        Some(LostWrite {
+            position: write.position,
+            key: write.key.clone(),
+            by,
+            value: quoted(&bytes),
+            bytes,
+        })
+    };
+    asked.iter().enumerate().skip(asked.len().saturating_sub(OWN_MAX)).filter_map(lost).collect()
+}
+
+/// Maps each key to the index of its newest acknowledged write. A flush drops the entries of the
+/// flushed node.
+fn newest(asked: &[Asked]) -> BTreeMap<Bytes, usize> {
+    let mut newest: BTreeMap<Bytes, usize> = BTreeMap::new();
+    for (index, write) in asked.iter().enumerate() {
+        let Some(by) = acknowledged(write) else { continue };
+        if is_named(write, "flushall") || is_named(write, "flushdb") {
+            newest.retain(|_, &mut known| acknowledged(&asked[known]) != Some(by));
+        }
+        newest.insert(write.key.clone(), index);
+    }
+    newest
+}
+
+/// Collects the writes from the client events at `positions`. A redirected command counts once, as
+/// its last attempt.
+fn asked(trace: &Trace, positions: impl Iterator<Item = usize>) -> Vec<Asked> {
+    let mut writes: Vec<Asked> = Vec::new();
+    let mut open: BTreeMap<ActorId, usize> = BTreeMap::default();
+    for position in positions {
+        let Some(event) = trace.get(position) else { continue };
+        let EventKind::Client(note) = &event.kind else { continue };
+        let client = event.id.owner;
+        match &**note {
+            ClientNote::Asked { args, .. } => {
+                let Some(write) = write_of(event, position, args) else {
+                    // ASKING and slot map refreshes come between two attempts.
+                    continue;
+                };
+                let again = open.get(&client).copied();
+                match again.filter(|&index| writes[index].args == write.args) {
+                    Some(index) => writes[index] = write,
+                    None => {
+                        writes.push(write);
+                        open.insert(client, writes.len() - 1);
+                    }
+                }
+            }
+            ClientNote::Answered { node, reply, .. } => {
+                if let Some(index) = open.remove(&client) {
+                    let (by, reply) = (node.port(), reply.clone());
+                    writes[index].answer = Answer::Given { by, reply, position };
+                }
+            }
+            ClientNote::Failed { then: Then::GivesUp, .. } => {
+                if let Some(index) = open.remove(&client) {
+                    writes[index].answer = Answer::Lost;
+                }
+            }
+            _ => {}
+        }
+    }
+    writes
+}
+
+fn write_of(event: &Event, position: usize, args: &[Bytes]) -> Option<Asked> {
+    let row = row(args.first()?).filter(|row| row.is_write())?;
+    let key = row.keys_of(args).next().cloned().unwrap_or_default();
+    let (at, client, args) = (event.at, event.id.owner, args.to_vec());
+    Some(Asked { position, at, client, args, key, answer: Answer::Open })
+}
+
+/// Returns the port of the node that acknowledged `write`, if one did.
+fn acknowledged(write: &Asked) -> Option<u16> {
+    match &write.answer {
+        Answer::Given { by, reply, .. } if !is_refusal(write, reply) => Some(*by),
+        _ => None,
+    }
+}
+
+/// Whether `reply` means that nothing was written.
+fn is_refusal(write: &Asked, reply: &Reply) -> bool {
+    match reply {
+        Reply::Error(_) => true,
+        Reply::Null => is_named(write, "set") && !has_get(write),
+        Reply::Integer(0) => is_named(write, "setnx") || is_named(write, "msetnx"),
+        _ => false,
+    }
+}
+
+fn is_named(write: &Asked, name: &str) -> bool {
+    write.args[0].eq_ignore_ascii_case(name.as_bytes())
+}
+
+/// Whether a SET has the GET option, with which it returns the old value whether or not it wrote.
+fn has_get(write: &Asked) -> bool {
+    write.args.iter().skip(3).any(|arg| arg.eq_ignore_ascii_case(b"get"))
+}
+
+/// Returns the status of the first of `writes`; the rest are later writes.
+fn fate(
+    (world, trace): (&World, &Trace),
+    stage: &Stage,
+    writes: &[Asked],
+    is_newest: bool,
+) -> Fate {
+    let write = &writes[0];
+    let (by, reply) = match &write.answer {
+        Answer::Open => return Fate::Open,
+        Answer::Lost => return Fate::Unanswered,
+        Answer::Given { by, reply, .. } => (*by, reply),
+    };
+    if is_refusal(write, reply) {
+        return Fate::Refused(match reply {
+            Reply::Error(text) => text.clone(),
+            _ => "nothing was changed".to_owned(),
+        });
+    }
+    if !is_newest {
+        return match missed_by_successor(world, trace, writes) {
+            Some(successor) => Fate::Lost { by, owner: Some(successor), copies: Vec::new() },
+            None => Fate::Replaced { by },
+        };
+    }
+    let is_shared = world.workload().is_some() && write.key.starts_with(b"key:");
+    // A later write without a reply may have changed the key.
+    let is_unsure = |it: &Asked| it.key == write.key && !matches!(it.answer, Answer::Given { .. });
+    let expected =
+        left_behind(write, reply).filter(|_| !is_shared && !writes.iter().any(is_unsure));
+    let Some(expected) = expected else { return Fate::Acknowledged { by } };
+    let owner = match stage.ring.is_empty() {
+        true => Some(master_of(stage, by)),
+        false => owner_in(&stage.ring, slot_of_key(&write.key)),
+    };
+    let is_running = |port: u16| {
+        let mut nodes = stage.nodes.iter();
+        nodes.any(|node| node.port == port && node.truth != Truth::Gone)
+    };
+    let has_it = |keyspace: &Keyspace| value(keyspace, &write.key) == expected.as_ref();
+    let mut holders: Vec<u16> = world
+        .servers()
+        .map(|(_, port, server)| (port.number(), server.node.keyspace()))
+        .filter(|&(port, keyspace)| is_concerned(world, port, owner) && has_it(keyspace))
+        .map(|(port, _)| port)
+        .filter(|&port| is_running(port) || Some(port) == owner)
+        .collect();
+    holders.sort();
+    let (own, copies): (Vec<u16>, Vec<u16>) =
+        holders.into_iter().partition(|&port| Some(port) == owner);
+    let is_explained = || is_explained(world, trace, write, by);
+    let heir = || heir(world, write, expected.as_ref()?, owner == Some(by) && !is_explained());
+    match own.first().copied().or_else(heir) {
+        Some(keeper) => {
+            let copies = copies.into_iter().filter(|&port| port != keeper).collect();
+            Fate::Kept { owner: keeper, copies }
+        }
+        None if is_explained() => Fate::Acknowledged { by },
+        None => Fate::Lost { by, owner, copies },
+    }
+}
+
+/// Returns the master of the node at `port`, or `port` itself if it has none. For standalone
+/// servers.
+fn master_of(stage: &Stage, port: u16) -> u16 {
+    match stage.nodes.iter().find(|node| node.port == port).map(|node| node.role) {
+        Some(RoleOnStage::Replica { of: Some(master) }) => master,
+        _ => port,
+    }
+}
+
+/// Whether something other than a loss can have changed the key: the node that acknowledged the
+/// write has evicted keys, or has neither stopped nor lost its role or the slot since.
+fn is_explained(world: &World, trace: &Trace, write: &Asked, by: u16) -> bool {
+    let actor = Port::new(by).and_then(|port| world.find(port));
+    let Some((actor, server)) = actor.and_then(|it| Some((it, world.server(it)?))) else {
+        return false;
+    };
+    let is_upset = |event: &Event| match &event.kind {
+        _ if event.id.owner != actor => false,
+        EventKind::Life(life) => !matches!(life, Life::Paused | Life::Resumed),
+        EventKind::Fact(fact) => matches!(
+            **fact,
+            Fact::BecameReplica { .. } | Fact::Reassigned { .. } | Fact::KeysDropped { .. }
+        ),
+        _ => false,
+    };
+    let since = trace.from(write.position).take_while(|event| event.at <= world.now());
+    let is_owner = server.node.is_master() && !is_outdated(world, by, &write.key);
+    server.node.gauges().evicted_keys > 0 || is_owner && !since.into_iter().any(is_upset)
+}
+
+/// Whether a master other than `port` claims the key's slot with a greater config epoch.
+fn is_outdated(world: &World, port: u16, key: &[u8]) -> bool {
+    let claims = world.servers().filter(|(.., it)| it.node.own_slots().contains(slot_of_key(key)));
+    claims.max_by_key(|(.., it)| it.node.config_epoch()).is_some_and(|it| it.1.number() != port)
+}
+
+/// Returns the master that acknowledged the key's next write, if it never received the first of
+/// `writes`.
+fn missed_by_successor(world: &World, trace: &Trace, writes: &[Asked]) -> Option<u16> {
+    let (write, later) = writes.split_first()?;
+    let Answer::Given { by, position, .. } = write.answer else { return None };
+    let next = later.iter().find(|it| it.key == write.key && acknowledged(it).is_some())?;
+    let successor = acknowledged(next).filter(|&port| port != by)?;
+    let actor = |port| world.find(Port::new(port)?);
+    lineage::missed(trace, position..next.position, actor(by)?, actor(successor)?)
+        .then_some(successor)
+}
+
+/// Returns a node that has the `expected` value and may become the slot's owner. A replica counts
+/// only if its master acknowledged the write and lost it; otherwise it may be the demoted old
+/// master, about to discard its copy.
+fn heir(world: &World, write: &Asked, expected: &Bytes, is_own_loss: bool) -> Option<u16> {
+    let (members, slot) = (world.members(), slot_of_key(&write.key));
+    let has_it = |member: &&Member| value(member.keyspace, &write.key) == Some(expected);
+    let may_count = |member: &&Member| member.is_master || is_own_loss;
+    let holders = members.0.iter().filter(may_count).filter(has_it);
+    let heirs = holders.filter(|member| members.is_heir(member, slot));
+    heirs.max_by_key(|member| member.is_master).map(|member| member.addr.port())
+}
+
+/// Whether the node at `port` is `owner` or one of its replicas. Other nodes should not have the
+/// key, so its absence there is not a copy of a deletion.
+fn is_concerned(world: &World, port: u16, owner: Option<u16>) -> bool {
+    let node_at = |port: u16| Port::new(port).and_then(|port| world.node(port));
+    let Some(owner) = owner else { return true };
+    let follows = || {
+        let master = node_at(port).and_then(|node| node.master());
+        master.is_some() && master == node_at(owner).map(|node| node.id())
+    };
+    port == owner || follows()
+}
+
+fn value<'a>(keyspace: &'a Keyspace, key: &[u8]) -> Option<&'a Bytes> {
+    keyspace.get_stored(key)?.text()
+}
+
+fn is_condition(option: &[u8]) -> bool {
+    option.eq_ignore_ascii_case(b"nx") || option.eq_ignore_ascii_case(b"xx")
+}
+
+/// Returns the value that `write` should leave at its key: `Some(None)` if deleted, `None` if
+/// unknown.
+fn left_behind(write: &Asked, reply: &Reply) -> Option<Option<Bytes>> {
+    let name = String::from_utf8_lossy(&write.args[0]).to_ascii_lowercase();
+    let arg = |index: usize| write.args.get(index).cloned();
+    match (name.as_str(), reply) {
+        ("set", Reply::Simple(_)) if write.args.iter().skip(3).all(|it| is_condition(it)) => {
+            arg(2).map(Some)
+        }
+        ("setnx" | "getset" | "mset" | "msetnx", _) if write.args.len() == 3 => arg(2).map(Some),
+        ("incr" | "incrby" | "decr" | "decrby", Reply::Integer(now)) => {
+            Some(Some(Bytes::from(now.to_string())))
+        }
+        ("del" | "unlink" | "getdel", _) => Some(None),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use hashslot_sim::bootstrap::Setup;
+    use hashslot_sim::session::Session;
+    use hashslot_sim::step::Step;
+
+    use super::*;
+    use crate::view::stage;
+
+    fn fates(lines: &[&str]) -> Vec<Fate> {
+        let mut session = Session::new(Setup::default());
+        for line in lines {
+            session.apply(&Step::parse(line).unwrap());
+        }
+        let (world, trace) = (session.world(), session.trace());
+        let told = own_writes(world, trace, &stage(world), trace.len());
+        told.into_iter().map(|write| write.fate).collect()
+    }
+
+    #[test]
+    fn a_write_that_was_replicated_is_kept_and_a_later_one_replaces_it() {
+        let kept = Fate::Kept { owner: 7002, copies: vec![7005] };
+        assert_eq!(fates(&["7002> SET foo a", "$ run 1s"]), std::slice::from_ref(&kept));
+        let twice = fates(&["> SET foo a", "> SET foo b", "> GET foo", "$ run 1s"]);
+        assert_eq!(twice, [Fate::Replaced { by: 7002 }, kept]);
+    }
+
+    #[test]
+    fn what_was_not_written_is_said() {
+        let moved = Fate::Refused("MOVED 12182 127.0.0.1:7002".to_owned());
+        assert_eq!(fates(&["7000> SET foo a"]), [moved]);
+        let twice = fates(&["7002> SET foo a NX", "7002> SET foo b NX"]);
+        assert_eq!(twice[1], Fate::Refused("nothing was changed".to_owned()));
+    }
+
+    #[test]
+    fn a_write_that_no_replica_has_is_lost_with_its_master() {
+        let told = fates(&[
+            "$ drop replication 7002 -> 7005",
+            "7002> SET foo a",
+            "$ kill 7002",
+            "$ run until 7005 is master",
+        ]);
+        assert_eq!(told, [Fate::Lost { by: 7002, owner: Some(7005), copies: vec![] }]);
+    }
+
+    #[test]
+    fn a_write_that_moved_before_its_slot_is_kept() {
+        let world = Session::new(Setup::default());
+        let id = |port| world.world().node(Port::new(port).unwrap()).unwrap().id();
+        let told = fates(&[
+            "7002> SET foo a",
+            &format!("7000> CLUSTER SETSLOT 12182 IMPORTING {}", id(7002)),
+            &format!("7002> CLUSTER SETSLOT 12182 MIGRATING {}", id(7000)),
+            "7002> MIGRATE 127.0.0.1 7000 foo 0 500",
+            "$ run 100ms",
+        ]);
+        assert_eq!(told, [Fate::Kept { owner: 7000, copies: vec![] }]);
+    }
+
+    #[test]
+    fn a_write_that_never_reached_the_new_master_is_lost_and_not_replaced() {
+        let failover = |fault: &str| {
+            let until = ["$ run until 7005 is master", "$ run until 7005 cluster ok"];
+            fates(&[
+                fault,
+                "7002> SET foo a",
+                "$ run 1s",
+                "$ kill 7002",
+                until[0],
+                until[1],
+                "7005> SET foo b",
+            ])
+        };
+        let lost = Fate::Lost { by: 7002, owner: Some(7005), copies: vec![] };
+        assert_eq!(failover("$ cut 7002 -> 7005")[0], lost);
+        assert_eq!(failover("$ run 1s")[0], Fate::Replaced { by: 7002 });
+    }
+
+    #[test]
+    fn a_key_that_a_script_or_an_unanswered_write_changed_is_not_lost() {
+        let script = "7002> EVAL \"redis.call('INCR', KEYS[1])\" 1 foo";
+        assert_eq!(fates(&["7002> SET foo 1", script]), [Fate::Acknowledged { by: 7002 }]);
+        let told = fates(&[
+            "$ client app aware via 7002",
+            "app> INCR foo",
+            "$ pause 7002",
+            "app> INCR foo",
+            "$ run 3s",
+            "$ resume 7002",
+            "$ run 1s",
+            "$ kill 7002",
+        ]);
+        assert_eq!(told, [Fate::Acknowledged { by: 7002 }, Fate::Unanswered]);
+    }
+
+    #[test]
+    fn nothing_is_claimed_of_what_expires() {
+        let told = fates(&["7002> SET foo a PX 100", "$ run 1s"]);
+        assert_eq!(told, [Fate::Acknowledged { by: 7002 }]);
+    }
+}

@@ -1,0 +1,175 @@
+//! The recent history before the displayed event: commands of scripted clients, and indexed facts.
+
+use bytes::Bytes;
+use hashslot_base::{ActorId, Span, Time};
+use hashslot_node::Fact;
+use hashslot_sim::World;
+use hashslot_sim::client::ClientNote;
+use hashslot_sim::event::{Event, EventKind};
+use hashslot_sim::trace::Trace;
+use hashslot_store::Reply;
+
+use super::journal::Journal;
+
+/// How many entries of each index are read. Bounds the cost of a frame.
+const WINDOW: usize = 2_000;
+
+/// How long a finished exchange stays on the stage, in simulated time.
+const EXCHANGE_SHOWN: Span = Span::from_millis(2_500);
+
+pub(super) struct History<'a> {
+    pub trace: &'a Trace,
+    pub until: usize,
+    /// Steps and scripted clients' events, oldest first, with their trace positions.
+    pub notes: Vec<(usize, &'a Event)>,
+    pub facts: Vec<(usize, &'a Event)>,
+    pub calls: Vec<Call<'a>>,
+    now: Time,
+}
+
+/// One command, sent to one node.
+pub(super) struct Call<'a> {
+    pub position: usize,
+    pub at: Time,
+    pub client: ActorId,
+    pub node: u16,
+    pub args: &'a [Bytes],
+    pub keys: Vec<&'a Bytes>,
+    pub is_write: bool,
+    pub outcome: Outcome<'a>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum Outcome<'a> {
+    Pending,
+    Replied(&'a Reply),
+    /// The client followed a redirect.
+    Redirected,
+    /// The connection failed.
+    Failed,
+}
+
+impl<'a> History<'a> {
+    pub fn of(world: &World, trace: &'a Trace, journal: &Journal, until: usize) -> History<'a> {
+        let recent = |positions: &[usize]| -> Vec<(usize, &'a Event)> {
+            let end = positions.partition_point(|&at| at < until);
+            let window = positions[end.saturating_sub(WINDOW)..end].iter();
+            window.filter_map(|&at| Some((at, trace.get(at)?))).collect()
+        };
+        let mut notes = recent(&journal.calls);
+        notes.retain(|(_, event)| {
+            let is_scripted = || world.clients().iter().any(|(_, it)| *it == event.id.owner);
+            matches!(event.kind, EventKind::Step(_)) || is_scripted()
+        });
+        let (calls, facts) = (calls(&notes), recent(&journal.facts));
+        History { trace, until, notes, facts, calls, now: world.now() }
+    }
+
+    /// The displayed event: the last one before `until`.
+    pub fn shown(&self) -> Option<&'a Event> {
+        self.trace.get(self.until.checked_sub(1)?)
+    }
+
+    /// Returns the client events since the last step; empty once the exchange is no longer
+    /// displayed.
+    pub fn exchange(&self) -> &[(usize, &'a Event)] {
+        let is_step = |(_, event): &(usize, &Event)| matches!(event.kind, EventKind::Step(_));
+        let notes = &self.notes[self.notes.iter().rposition(is_step).map_or(0, |at| at + 1)..];
+        let is_waiting = self.calls.last().is_some_and(|it| matches!(it.outcome, Outcome::Pending));
+        let is_fresh = notes.last().is_some_and(|(_, it)| self.now.since(it.at) < EXCHANGE_SHOWN);
+        if is_fresh || is_waiting { notes } else { &[] }
+    }
+
+    /// The last command of [`History::exchange`].
+    pub fn current_call(&self) -> Option<&Call<'a>> {
+        let &(first, _) = self.exchange().first()?;
+        self.calls.last().filter(|call| call.position >= first)
+    }
+
+    /// The indexed facts of one node since its process last started, oldest first.
+    pub fn facts_of(&self, node: ActorId) -> Vec<(&'a Event, &'a Fact)> {
+        let mut facts = Vec::new();
+        for (_, event) in self.facts.iter().filter(|(_, event)| event.id.owner == node) {
+            match &event.kind {
+                EventKind::Fact(fact) => facts.push((*event, &**fact)),
+                EventKind::Life(hashslot_sim::event::Life::Started) => facts.clear(),
+                _ => {}
+            }
+        }
+        facts
+    }
+}
+
+fn calls<'a>(notes: &[(usize, &'a Event)]) -> Vec<Call<'a>> {
+    let mut calls: Vec<Call> = Vec::new();
+    for &(position, event) in notes {
+        let EventKind::Client(note) = &event.kind else { continue };
+        let client = event.id.owner;
+        let outcome = match &**note {
+            ClientNote::Asked { node, args } => {
+                let spec = hashslot_node::spec_of(args);
+                calls.push(Call {
+                    position,
+                    at: event.at,
+                    client,
+                    node: node.port(),
+                    args,
+                    keys: spec.map(|spec| spec.keys_of(args).collect()).unwrap_or_default(),
+                    is_write: spec.is_some_and(|spec| spec.is_write()),
+                    outcome: Outcome::Pending,
+                });
+                continue;
+            }
+            ClientNote::Answered { reply, .. } => Outcome::Replied(reply),
+            ClientNote::Redirected { .. } => Outcome::Redirected,
+            ClientNote::Failed { .. } => Outcome::Failed,
+            _ => continue,
+        };
+        let last = calls.iter_mut().rev().find(|call| call.client == client);
+        if let Some(call) = last.filter(|call| matches!(call.outcome, Outcome::Pending)) {
+            call.outcome = outcome;
+        }
+    }
+    calls
+}
+
+impl<'a> Call<'a> {
+    /// Whether the command starts with `words`, ignoring case.
+    pub fn is(&self, words: &[&str]) -> bool {
+        let is_same = |(arg, word): (&Bytes, &&str)| arg.eq_ignore_ascii_case(word.as_bytes());
+        self.args.len() >= words.len() && self.args.iter().zip(words).all(is_same)
+    }
+
+    pub fn is_any(&self, names: &[&str]) -> bool {
+        names.iter().any(|name| self.is(&[name]))
+    }
+
+    /// The reply, unless it is missing or an error.
+    pub fn success(&self) -> Option<&'a Reply> {
+        match self.outcome {
+            Outcome::Replied(reply) if !reply.is_error() => Some(reply),
+            _ => None,
+        }
+    }
+
+    /// Returns the argument index of the SET option `word`, searching after the key and value.
+    pub fn option(&self, word: &str) -> Option<usize> {
+        let mut options = self.args.iter().enumerate().skip(3);
+        options.find(|(_, arg)| arg.eq_ignore_ascii_case(word.as_bytes())).map(|(at, _)| at)
+    }
+
+    /// The relative time to live that the command gives its key.
+    pub fn ttl(&self) -> Option<Span> {
+        let (place, unit_ms) = match () {
+            () if self.is_any(&["expire", "setex"]) => (2, 1_000),
+            () if self.is_any(&["pexpire", "psetex"]) => (2, 1),
+            () if self.is(&["set"]) => match (self.option("ex"), self.option("px")) {
+                (Some(at), _) => (at + 1, 1_000),
+                (None, at) => (at? + 1, 1),
+            },
+            () => return None,
+        };
+        let count = u32::try_from(hashslot_store::parse_integer(self.args.get(place)?)?).ok()?;
+        Some(Span::from_millis(u64::from(count) * unit_ms))
+    }
+}

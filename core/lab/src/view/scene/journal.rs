@@ -1,0 +1,95 @@
+//! An index of the events that a scene reads, so that no frame scans the whole trace.
+
+use hashslot_base::{ActorId, NodeId};
+use hashslot_node::{Fact, Reassignment};
+use hashslot_sim::client::ClientNote;
+use hashslot_sim::event::{Event, EventKind};
+use hashslot_sim::step::Step;
+
+/// An index of trace positions, in ascending order, that grows with the trace.
+#[derive(Clone, Debug, Default)]
+pub struct Journal {
+    /// The positions of client events, and of steps other than waits.
+    pub(super) calls: Vec<usize>,
+    /// The positions of process lifecycle events, and of facts about elections, resyncs and role
+    /// changes.
+    pub(super) facts: Vec<usize>,
+    /// Every change of a node's master. Kept when the trace is trimmed.
+    pub(super) adoptions: Vec<Adoption>,
+}
+
+/// A record of a node becoming the replica of `master`.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Adoption {
+    pub position: usize,
+    pub replica: ActorId,
+    pub master: NodeId,
+}
+
+impl Journal {
+    pub fn add(&mut self, position: usize, event: &Event) {
+        match &event.kind {
+            EventKind::Step(step) if !matches!(**step, Step::Run(_) | Step::RunUntil { .. }) => {
+                self.calls.push(position);
+            }
+            EventKind::Client(note) if !is_of_workload(note) => self.calls.push(position),
+            EventKind::Life(_) => self.facts.push(position),
+            EventKind::Fact(fact) => {
+                if is_indexed(fact) {
+                    self.facts.push(position);
+                }
+                let replica = event.id.owner;
+                let adoption =
+                    new_master(fact).map(|master| Adoption { position, replica, master });
+                self.adoptions.extend(adoption);
+            }
+            _ => {}
+        }
+    }
+
+    /// Drops the positions before `start`.
+    pub fn trim(&mut self, start: usize) {
+        for positions in [&mut self.calls, &mut self.facts] {
+            positions.drain(..positions.partition_point(|&at| at < start));
+        }
+    }
+}
+
+fn is_of_workload(note: &ClientNote) -> bool {
+    matches!(
+        note,
+        ClientNote::WriteAcknowledged { .. }
+            | ClientNote::ReadAnswered { .. }
+            | ClientNote::NotAcknowledged { .. }
+    )
+}
+
+fn new_master(fact: &Fact) -> Option<NodeId> {
+    match fact {
+        Fact::BecameReplica { of, .. } => Some(*of),
+        Fact::Reassigned { how: Reassignment::Follows(addr), .. } => Some(NodeId::at(*addr)),
+        _ => None,
+    }
+}
+
+fn is_indexed(fact: &Fact) -> bool {
+    matches!(
+        fact,
+        Fact::ElectionScheduled { .. }
+            | Fact::ElectionImpossible { .. }
+            | Fact::ElectionStarted { .. }
+            | Fact::ElectionExpired { .. }
+            | Fact::ElectionWon { .. }
+            | Fact::VoteGranted { .. }
+            | Fact::VoteRefused { .. }
+            | Fact::VoteReceived { .. }
+            | Fact::FailoverTimedOut { .. }
+            | Fact::BecameMaster { .. }
+            | Fact::BecameReplica { .. }
+            | Fact::FullSyncDone { .. }
+            | Fact::PartialSyncDone { .. }
+            | Fact::PeerForgotten { .. }
+            | Fact::Reassigned { .. }
+            | Fact::Alert(_)
+    )
+}

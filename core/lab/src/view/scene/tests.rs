@@ -1,0 +1,153 @@
+//! Tests of the scene's layers after short runs.
+
+use hashslot_sim::bootstrap::Setup;
+use hashslot_sim::session::Session;
+use hashslot_sim::step::Step;
+
+use super::*;
+use crate::view::stage;
+
+/// Returns the scene after the steps `lines`, in a cluster of three masters with one replica each.
+fn after(lines: &[&str]) -> Scene {
+    let mut setup = Setup::default();
+    setup.config.node_timeout_ms = 2_000;
+    let mut session = Session::new(setup);
+    for line in ["$ run until 7005 linked to 7002"].iter().chain(lines) {
+        session.apply(&Step::parse(line).unwrap());
+    }
+    let (world, trace) = (session.world(), session.trace());
+    let mut moments = Moments::default();
+    moments.read(trace);
+    scene((world, trace), &moments, &stage(world), trace.len(), &[])
+}
+
+fn chips(scene: &Scene, port: u16) -> Vec<(&str, &str, KeyState)> {
+    let chips = &scene.node(port).unwrap().keys.chips;
+    chips.iter().map(|chip| (chip.name.as_str(), chip.value.as_str(), chip.state)).collect()
+}
+
+fn client<'a>(scene: &'a Scene, name: &str) -> &'a ClientCard {
+    scene.clients.iter().find(|card| card.name == name).unwrap()
+}
+
+#[test]
+fn a_redirect_is_four_messages_and_a_slot() {
+    let scene = after(&["> SET foo 1"]);
+    let texts: Vec<&str> = scene.messages.iter().map(|it| it.text.as_str()).collect();
+    assert_eq!(texts, ["SET foo 1", "MOVED 12182 127.0.0.1:7002", "SET foo 1", "OK"]);
+    assert_eq!(scene.messages[1].from, Party::Node(7000));
+    assert_eq!((scene.focus[0].slot.number(), client(&scene, "client").node), (12182, Some(7002)));
+    assert!(after(&["> SET foo 1", "$ run 3s"]).messages.is_empty());
+}
+
+#[test]
+fn a_replica_that_is_cut_off_has_a_stale_copy_and_lags() {
+    let scene = after(&["7002> SET foo a", "$ run 1s", "$ cut 7002 -> 7005", "7002> SET foo b"]);
+    assert_eq!(chips(&scene, 7002), [("foo", "\"b\"", KeyState::Present)]);
+    assert_eq!(chips(&scene, 7005), [("foo", "\"a\"", KeyState::Stale)]);
+    assert_eq!(scene.node(7005).unwrap().replication.link, Some(Link::Up { writes: Some(1) }));
+}
+
+#[test]
+fn a_missing_key_has_its_reason() {
+    let state = |lines: &[&str]| chips(&after(lines), 7002).last().map(|chip| chip.2);
+    assert_eq!(state(&["7002> SET foo a PX 100", "$ run 1s"]), Some(KeyState::Expired));
+    assert_eq!(state(&["7002> SET foo a", "7002> DEL foo"]), Some(KeyState::Deleted));
+    assert_eq!(state(&["7002> DEL foo"]), None);
+    let moved = [
+        "7002> SET foo a",
+        "7000> CLUSTER SETSLOT 12182 IMPORTING <id 7002>",
+        "7002> CLUSTER SETSLOT 12182 MIGRATING <id 7000>",
+        "7002> MIGRATE 127.0.0.1 7000 foo 0 500",
+    ];
+    assert_eq!(state(&moved), Some(KeyState::Moved));
+    assert!(after(&moved).messages.iter().any(|it| it.kind == MessageKind::Keys));
+}
+
+#[test]
+fn a_write_of_the_minority_is_lost_even_if_the_key_is_written_again() {
+    let scene = after(&[
+        "$ partition 7002 | 7000 7001 7003 7004 7005",
+        "7002> SET foo ann NX",
+        "$ run until 7005 is master",
+        "$ run until 7005 cluster ok",
+        "7005> SET foo bob NX",
+        "$ heal",
+        "$ run until 7002 linked to 7005",
+    ]);
+    let expected = [("foo", "\"ann\"", KeyState::Lost), ("foo", "\"bob\"", KeyState::Present)];
+    assert_eq!((chips(&scene, 7002), scene.lost_writes.len()), (expected.to_vec(), 1));
+}
+
+#[test]
+fn a_promoted_newcomer_keeps_the_shard_that_it_joined() {
+    let scene = after(&[
+        "$ add node 7006",
+        "7006> CLUSTER MEET 127.0.0.1 7002",
+        "$ run until settled",
+        "7006> CLUSTER REPLICATE <id 7002>",
+        "$ run until 7006 linked to 7002",
+        "7006> CLUSTER FAILOVER TAKEOVER",
+        "$ run 3s",
+    ]);
+    let members: Vec<u16> = scene.shards.iter().filter(|it| it.1 == 7002).map(|it| it.0).collect();
+    assert_eq!(members, [7002, 7005, 7006]);
+}
+
+#[test]
+fn an_election_has_a_timer_votes_and_a_winner() {
+    let early = after(&["$ kill 7002", "$ run 1800ms"]);
+    assert!(matches!(early.node(7000).unwrap().opinions.awaits, Some((7002, _))));
+    let scene = after(&["$ kill 7002", "$ run until 7005 is master"]);
+    let won = scene.node(7005).unwrap().opinions.candidacy;
+    assert!(matches!(won, Some(Candidacy::Won { votes: 2, needed: 2, .. })), "{won:?}");
+    assert!(matches!(
+        scene.node(7000).unwrap().opinions.vote,
+        Some(Vote::Granted { to: 7005, .. })
+    ));
+}
+
+#[test]
+fn a_client_has_a_queue_a_copy_and_a_lock() {
+    let scene = after(&[
+        "$ client app plain via 7002",
+        "app> SET {foo}lock app NX PX 500",
+        "7002> SET foo a",
+        "app> GET foo",
+        "7002> SET foo b",
+        "$ run 1s",
+        "app> MULTI",
+        "app> DEL foo",
+    ]);
+    let app = client(&scene, "app");
+    assert_eq!(app.queue, Some(vec!["DEL foo".to_owned()]));
+    assert!(app.copies[0].is_stale && !app.copies[0].is_invalidated);
+    assert_eq!(app.lock, Some(HeldLock { key: "{foo}lock".to_owned(), is_valid: false }));
+}
+
+#[test]
+fn the_map_of_an_aware_client_is_stale_after_a_failover() {
+    let before = ["$ client app aware via 7000", "app> GET foo"];
+    assert!(!client(&after(&before), "app").is_map_stale);
+    let lines = [&before[..], &["7005> CLUSTER FAILOVER", "$ run 1s"]].concat();
+    assert!(client(&after(&lines), "app").is_map_stale);
+}
+
+#[test]
+fn disk_memory_and_channels_show_what_the_server_has() {
+    let scene = after(&[
+        "7002> SET foo before",
+        "7002> SAVE",
+        "7002> SET foo after",
+        "7002> CONFIG SET maxmemory 10mb",
+        "7002> XADD {foo}jobs 1-0 order tea",
+        "7002> XGROUP CREATE {foo}jobs kitchen 0",
+        "7002> XREADGROUP GROUP kitchen ann STREAMS {foo}jobs >",
+        "7002> SUBSCRIBE news",
+    ]);
+    let node = scene.node(7002).unwrap();
+    assert_eq!(node.disk.snapshot.sample, Some(("foo".to_owned(), "\"before\"".to_owned())));
+    assert_eq!((node.disk.known_nodes, node.memory.max_bytes), (Some(6), Some(10 << 20)));
+    assert_eq!(node.channels.subscribed, [("news".to_owned(), 1)]);
+    assert_eq!(node.channels.groups[0].pending, [("1-0".to_owned(), "ann".to_owned())]);
+}

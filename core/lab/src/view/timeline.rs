@@ -1,0 +1,392 @@
+//! The timeline: which events are displayed, and at which of them playback stops.
+//!
+//! Heartbeats and repetitions are hidden. Playback stops at *moments* (milestones): the first
+//! PFAIL, the quorum, the election, the vote, the state change, the lost write. Each occurs once
+//! per fault, so a failover has six to eight.
+
+use std::mem::Discriminant;
+
+use hashslot_base::{EventId, Span, Time};
+use hashslot_node::{Fact, Reassignment, Signal};
+use hashslot_sim::checker::hazard::Hazard;
+use hashslot_sim::client::ClientNote;
+use hashslot_sim::event::{Event, EventKind, Life};
+use hashslot_sim::step::Step;
+use hashslot_sim::trace::Trace;
+use hashslot_store::Flags;
+use serde::{Deserialize, Serialize};
+
+use super::events;
+use super::names::Names;
+use super::scene::Journal;
+use super::sentence::Sentence;
+
+/// The level of detail at which events are displayed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Filter {
+    /// Every event that changed something, and every denial.
+    News,
+    /// Like `News`, but a fact that many nodes report is shown only for the first.
+    Story,
+    /// Only milestones (moments).
+    Moments,
+}
+
+/// An event, described for display.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Told {
+    /// The event's id.
+    pub event: EventId,
+    /// The event's position in the trace.
+    pub position: usize,
+    /// The time since the cluster was formed.
+    pub elapsed: Span,
+    /// The name of the actor to which the event belongs.
+    pub node: String,
+    /// The language-independent description.
+    pub sentence: Sentence,
+    /// The description in English.
+    pub text: String,
+    /// The sender of the message that caused the event, if any.
+    pub from: Option<String>,
+    /// The kind of milestone that the event is, if any.
+    pub moment: Option<Moment>,
+}
+
+/// A kind of milestone that is marked on the timeline.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Moment {
+    /// A user step that injects a fault or changes the cluster.
+    Step,
+    /// A node flagged a peer as PFAIL.
+    Pfail,
+    /// A node flagged a peer as FAIL by quorum.
+    Fail,
+    /// A node's cluster state changed to fail.
+    Down,
+    /// A node's cluster state changed to ok.
+    Up,
+    /// A replica scheduled a delayed election.
+    Scheduled,
+    /// A master paused writes for a manual failover.
+    Handover,
+    /// A replica or Sentinel started an election.
+    Election,
+    /// A vote was denied, or an election failed.
+    Refused,
+    /// A replica was promoted to master.
+    Won,
+    /// An acknowledged write was lost.
+    Lost,
+    /// Two masters claimed the same slot.
+    TwoMasters,
+    /// A read returned a stale value.
+    Stale,
+    /// Two clients held the same lock.
+    LockedTwice,
+    /// A Sentinel flagged an instance as subjectively down.
+    Sdown,
+    /// A Sentinel flagged a master as objectively down.
+    Odown,
+}
+
+impl Moment {
+    /// Every kind of milestone.
+    pub const ALL: [Moment; 16] = [
+        Moment::Step,
+        Moment::Pfail,
+        Moment::Fail,
+        Moment::Down,
+        Moment::Up,
+        Moment::Scheduled,
+        Moment::Handover,
+        Moment::Election,
+        Moment::Refused,
+        Moment::Won,
+        Moment::Lost,
+        Moment::TwoMasters,
+        Moment::Stale,
+        Moment::LockedTwice,
+        Moment::Sdown,
+        Moment::Odown,
+    ];
+
+    /// A one-letter mark, for terminals.
+    pub const fn letter(self) -> &'static str {
+        match self {
+            Moment::Step => "K",
+            Moment::Pfail | Moment::Sdown => "?",
+            Moment::Fail => "F",
+            Moment::Odown => "O",
+            Moment::Down => "D",
+            Moment::Up => "U",
+            Moment::Scheduled => "W",
+            Moment::Handover => "H",
+            Moment::Election => "E",
+            Moment::Refused => "R",
+            Moment::Won => "M",
+            Moment::Lost => "L",
+            Moment::TwoMasters => "2",
+            Moment::Stale => "S",
+            Moment::LockedTwice => "T",
+        }
+    }
+
+    /// The label shown on the timeline.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Moment::Step => "step",
+            Moment::Pfail => "PFAIL",
+            Moment::Fail => "FAIL",
+            Moment::Sdown => "SDOWN",
+            Moment::Odown => "ODOWN",
+            Moment::Down => "cluster down",
+            Moment::Up => "cluster up",
+            Moment::Scheduled => "delay",
+            Moment::Handover => "handover",
+            Moment::Election => "election",
+            Moment::Refused => "no vote",
+            Moment::Won => "new master",
+            Moment::Lost => "write lost",
+            Moment::TwoMasters => "two masters",
+            Moment::Stale => "stale read",
+            Moment::LockedTwice => "lock held twice",
+        }
+    }
+
+    /// Whether playback stops at this milestone. User steps and scheduled elections are only
+    /// marked.
+    pub const fn is_stop(self) -> bool {
+        !matches!(self, Moment::Step | Moment::Scheduled)
+    }
+
+    fn of(event: &Event) -> Option<Moment> {
+        match &event.kind {
+            EventKind::Step(step) => is_fault(step).then_some(Moment::Step),
+            EventKind::Hazard(hazard) => Some(match **hazard {
+                Hazard::WriteLost { .. } => Moment::Lost,
+                Hazard::TwoMasters { .. } => Moment::TwoMasters,
+                Hazard::StaleRead { .. } | Hazard::StaleReplica { .. } => Moment::Stale,
+                Hazard::LockHeldTwice { .. } => Moment::LockedTwice,
+            }),
+            EventKind::Fact(fact) => Moment::of_fact(fact),
+            _ => None,
+        }
+    }
+
+    fn of_fact(fact: &Fact) -> Option<Moment> {
+        use hashslot_node::Health;
+        match fact {
+            Fact::PfailSet { .. } => Some(Moment::Pfail),
+            Fact::FailSet { .. } => Some(Moment::Fail),
+            Fact::StateChanged { to: Health::Fail, .. } => Some(Moment::Down),
+            Fact::StateChanged { to: Health::Ok, .. } => Some(Moment::Up),
+            Fact::ElectionScheduled { delay_ms: 1.., .. } => Some(Moment::Scheduled),
+            Fact::HandoverBegun { .. } => Some(Moment::Handover),
+            Fact::ElectionStarted { .. } => Some(Moment::Election),
+            Fact::VoteRefused { .. } | Fact::ElectionExpired { .. } => Some(Moment::Refused),
+            Fact::BecameMaster { .. } | Fact::Reassigned { how: Reassignment::Leads, .. } => {
+                Some(Moment::Won)
+            }
+            _ => match fact.alert()?.signal {
+                Signal::Sdown => Some(Moment::Sdown),
+                Signal::Odown => Some(Moment::Odown),
+                Signal::Try => Some(Moment::Election),
+                Signal::NotElected => Some(Moment::Refused),
+                _ => None,
+            },
+        }
+    }
+}
+
+/// Whether `step` alters the scenario, rather than advancing time, creating a client or sending an
+/// ordinary command.
+pub(crate) fn is_fault(step: &Step) -> bool {
+    match step {
+        Step::Run(_) | Step::RunUntil { .. } | Step::Client { .. } => false,
+        Step::Command { args, .. } => hashslot_node::spec_of(args)
+            .is_some_and(|spec| spec.flags.contains(Flags::CHANGES_MASTERS)),
+        _ => true,
+    }
+}
+
+/// Whether `event` is displayed to the user at all.
+pub fn is_news(event: &Event) -> bool {
+    match &event.kind {
+        EventKind::Step(step) => !matches!(**step, Step::Run(_) | Step::RunUntil { .. }),
+        EventKind::Refused(_) | EventKind::Hazard(_) => true,
+        EventKind::Life(life) => !matches!(life, Life::Started),
+        EventKind::Fact(fact) => {
+            !matches!(
+                **fact,
+                Fact::ConfigEpochLearned { .. }
+                    | Fact::LinkRestored { .. }
+                    | Fact::EpochRaised { .. }
+                    | Fact::ReportDropped { .. }
+                    | Fact::SyncAsked { .. }
+            ) && !fact.is_logged_only()
+        }
+        EventKind::Client(note) => matches!(
+            **note,
+            ClientNote::Asked { .. }
+                | ClientNote::Redirected { .. }
+                | ClientNote::Answered { .. }
+                | ClientNote::Waiting { .. }
+                | ClientNote::Pushed { .. }
+                | ClientNote::Failed { .. }
+        ),
+        _ => false,
+    }
+}
+
+/// An incremental index of a trace's milestones and story events.
+#[derive(Clone, Debug, Default)]
+pub struct Moments {
+    found: Vec<(usize, Moment)>,
+    /// The number of milestones dropped when the trace was trimmed.
+    forgotten: usize,
+    /// The milestone kinds seen since the last fault; for a hazard, also how it occurred.
+    seen: Vec<(Moment, &'static str)>,
+    story: Vec<usize>,
+    /// The fact kinds seen since the last fault.
+    told: Vec<(Discriminant<Fact>, Option<Signal>)>,
+    /// The positions of the steps that send a command.
+    commands: Vec<usize>,
+    journal: Journal,
+    /// The trace position up to which events are indexed.
+    read: usize,
+}
+
+impl Moments {
+    /// Indexes the events added to `trace` since the last call, and drops those trimmed from it.
+    pub fn read(&mut self, trace: &Trace) {
+        let start = trace.start();
+        let forgotten = self.found.partition_point(|&(at, _)| at < start);
+        self.found.drain(..forgotten);
+        self.forgotten += forgotten;
+        self.story.drain(..self.story.partition_point(|&at| at < start));
+        self.commands.drain(..self.commands.partition_point(|&at| at < start));
+        self.journal.trim(start);
+        for position in self.read.max(trace.start())..trace.len() {
+            if let Some(event) = trace.get(position) {
+                self.take(position, event);
+            }
+        }
+        self.read = trace.len();
+    }
+
+    fn take(&mut self, position: usize, event: &Event) {
+        self.journal.add(position, event);
+        if matches!(&event.kind, EventKind::Step(step) if matches!(**step, Step::Command { .. })) {
+            self.commands.push(position);
+        }
+        let moment = Moment::of(event);
+        if moment == Some(Moment::Step) {
+            self.seen.clear();
+            self.told.clear();
+        }
+        let way = if let EventKind::Hazard(hazard) = &event.kind { hazard.way() } else { "" };
+        let moment = moment.filter(|&moment| !self.seen.contains(&(moment, way)));
+        if let Some(moment) = moment {
+            self.seen.push((moment, way));
+            self.found.push((position, moment));
+        }
+        if is_news(event) && (self.is_new(event) || moment.is_some()) {
+            self.story.push(position);
+        }
+    }
+
+    /// Whether `event` is the first fact of its kind since the last fault. Steps, client events and
+    /// votes always count as new.
+    fn is_new(&mut self, event: &Event) -> bool {
+        let EventKind::Fact(fact) = &event.kind else { return true };
+        let signal = fact.alert().map(|alert| alert.signal);
+        let kind = (std::mem::discriminant(&**fact), signal);
+        let is_told = self.told.contains(&kind);
+        if !is_told {
+            self.told.push(kind);
+        }
+        !is_told
+            || signal == Some(Signal::Vote)
+            || matches!(
+                **fact,
+                Fact::VoteGranted { .. } | Fact::VoteReceived { .. } | Fact::Reassigned { .. }
+            )
+    }
+
+    /// The milestones with their trace positions, oldest first; at most one per kind per fault.
+    pub fn all(&self) -> &[(usize, Moment)] {
+        &self.found
+    }
+
+    /// The total number of milestones, including those trimmed from the trace.
+    pub fn count(&self) -> usize {
+        self.forgotten + self.found.len()
+    }
+
+    /// The positions of the steps that send a command, oldest first.
+    pub fn commands(&self) -> &[usize] {
+        &self.commands
+    }
+
+    pub(super) fn journal(&self) -> &Journal {
+        &self.journal
+    }
+
+    /// Whether the event at `position` is a milestone.
+    pub fn is_moment(&self, position: usize) -> bool {
+        self.found.binary_search_by_key(&position, |&(at, _)| at).is_ok()
+    }
+
+    /// Whether the event at `position` passes the `Story` filter.
+    pub fn is_story(&self, position: usize) -> bool {
+        self.story.binary_search(&position).is_ok()
+    }
+}
+
+/// Describes the event at `position`; `None` if it is not in the trace.
+pub fn tell(trace: &Trace, position: usize, origin: Time, names: &Names) -> Option<Told> {
+    let event = trace.get(position)?;
+    let sentence = events::sentence_of(event, names);
+    Some(Told {
+        event: event.id,
+        position,
+        elapsed: event.at.since(origin),
+        node: names.actor(event.id.owner).to_owned(),
+        text: sentence.english(),
+        sentence,
+        from: brought_by(trace, event).map(|actor| names.actor(actor).to_owned()),
+        moment: Moment::of(event),
+    })
+}
+
+/// Returns the sender of the message that caused `event`.
+fn brought_by(trace: &Trace, event: &Event) -> Option<hashslot_base::ActorId> {
+    match &trace.find(event.cause?)?.kind {
+        EventKind::Received { from, .. } => *from,
+        _ => None,
+    }
+}
+
+/// Returns the position of the nearest event after (or before) `position` that satisfies `shown`.
+pub fn next_shown(
+    trace: &Trace,
+    position: usize,
+    direction: Direction,
+    shown: impl Fn(usize, &Event) -> bool,
+) -> Option<usize> {
+    let is_shown = |&at: &usize| trace.get(at).is_some_and(|event| shown(at, event));
+    match direction {
+        Direction::Forward => (position + 1..trace.len()).find(is_shown),
+        Direction::Back => (trace.start()..position).rev().find(is_shown),
+    }
+}
+
+/// A direction along the timeline.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Direction {
+    /// Towards later events.
+    Forward,
+    /// Towards earlier events.
+    Back,
+}

@@ -1,0 +1,210 @@
+//! Builds the view state for one instant of a session.
+
+use hashslot_base::{Span, Time};
+use hashslot_sim::World;
+use hashslot_sim::client::ClientNote;
+use hashslot_sim::event::{EventKind, What};
+use hashslot_sim::session::{Branch, Session};
+use hashslot_sim::step::Step;
+use hashslot_sim::trace::Trace;
+
+use crate::player::Player;
+use crate::response::{Arrow, Lane, Mark, Shown};
+use crate::view::{self, Moment, Moments, Names, Told};
+use crate::viewpoint::Eyes;
+
+/// The displayed point of a run: at an event, or between two.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Place {
+    /// The trace position of the displayed event; `None` before the first.
+    pub position: Option<usize>,
+    pub at: Time,
+}
+
+/// Builds the view state at `place`. `before` is the previous cursor; if it is earlier, the
+/// messages in between are included.
+pub fn shown(
+    player: &Player,
+    moments: &[Moments],
+    eyes: &Eyes,
+    place: Place,
+    before: Option<Place>,
+) -> Shown {
+    let session = player.session();
+    let (world, trace) = (session.world(), session.trace());
+    let names = Names::of(world);
+    let origin = world.origin();
+    let now = place.position.and_then(|position| view::tell(trace, position, origin, &names));
+    let own = &moments[session.current()];
+    let marks: Vec<Mark> =
+        own.all().iter().filter_map(|&found| mark(trace, found, origin, &names)).collect();
+    let elapsed = place.at.since(origin);
+    let from = before.map(|before| before.at).filter(|&from| from < place.at);
+    let until = place.position.map_or_else(|| trace.at(place.at), |position| position + 1);
+    let stage = stage(world, eyes);
+    let follow = &player.lesson().front.staging.follow;
+    let scene = view::scene::scene((world, trace), own, &stage, until, follow);
+    let mut commands = commands(trace, own, until, origin);
+    let lost = |&position: &usize| mark(trace, (position, Moment::Lost), origin, &names);
+    commands.extend(scene.lost_writes.iter().filter_map(lost));
+    Shown {
+        scene,
+        commands,
+        until,
+        is_caught_up: false,
+        cli_at: 0,
+        elapsed,
+        present: session.ends_at().since(origin),
+        is_present: is_present(session, place),
+        stage,
+        traffic: eyes.traffic,
+        arrow: now.as_ref().and_then(|told| arrow(trace, told)),
+        now,
+        passed: from.map(|from| place.at.since(from)),
+        flights: from.map_or_else(Vec::new, |from| {
+            view::flights(trace, &names, (origin, world.outside()), (from, place.at), eyes.traffic)
+        }),
+        since_fault: since_fault(trace, &marks, elapsed),
+        marks,
+        lesson: player.state().into(),
+        lanes: lanes(session, moments),
+        is_idle: false,
+        ports: ports(world),
+        clients: clients(world),
+        redirects: redirects(session, &names, place.at),
+        begins: session.begins_at().since(origin),
+        live: None,
+    }
+}
+
+/// Returns the last redirects of external clients up to `at`.
+fn redirects(session: &Session, names: &Names, at: Time) -> Vec<view::Redirected> {
+    let (world, trace) = (session.world(), session.trace());
+    let until = trace.at(at + Span::from_micros(1));
+    let of = |outside| view::redirects(trace, names, (outside, world.origin()), until);
+    world.outside().map_or_else(Vec::new, of)
+}
+
+/// Builds the stage for the selected viewpoint.
+pub fn stage(world: &World, eyes: &Eyes) -> view::Stage {
+    let seen = eyes.by.and_then(|port| view::stage_seen_by(world, port));
+    seen.unwrap_or_else(|| view::stage(world))
+}
+
+fn mark(
+    trace: &Trace,
+    (position, moment): (usize, Moment),
+    origin: Time,
+    names: &Names,
+) -> Option<Mark> {
+    let told = view::tell(trace, position, origin, names)?;
+    let label = match &trace.get(position)?.kind {
+        EventKind::Step(step) => label_of(step),
+        _ => moment.label().to_owned(),
+    };
+    Some(Mark { elapsed: told.elapsed, position, moment, text: told.text, label })
+}
+
+/// The number of commands that the timeline marks on each side of the displayed event.
+const COMMANDS_AROUND: usize = 3;
+
+/// Returns marks for the commands around the displayed event that are not milestones themselves.
+fn commands(trace: &Trace, moments: &Moments, until: usize, origin: Time) -> Vec<Mark> {
+    let mark = |&position: &usize| {
+        let event = trace.get(position).filter(|_| !moments.is_moment(position))?;
+        let EventKind::Step(step) = &event.kind else { return None };
+        let (elapsed, moment) = (event.at.since(origin), Moment::Step);
+        Some(Mark { elapsed, position, moment, text: step.to_string(), label: label_of(step) })
+    };
+    let all = moments.commands();
+    let (before, after) = all.split_at(all.partition_point(|&at| at < until));
+    let after = &after[..after.len().min(COMMANDS_AROUND)];
+    let before = &before[before.len().saturating_sub(2 * COMMANDS_AROUND - after.len())..];
+    before.iter().chain(after).filter_map(mark).collect()
+}
+
+/// Returns a short label for a step: `kill 7001`, `GET user:1`, `MEET`.
+fn label_of(step: &Step) -> String {
+    const LABEL_MAX: usize = 16;
+    let text = step.to_string();
+    let mut words = text.split(' ').skip(1);
+    match (words.next().unwrap_or_default(), words.next(), step) {
+        (_, _, Step::Partition(_) | Step::Cut { .. } | Step::Drop { .. } | Step::Slow { .. }) => {
+            text.split(' ').nth(1).unwrap_or_default().to_owned()
+        }
+        (first, Some(second), _) if first.eq_ignore_ascii_case("cluster") => second.to_owned(),
+        (first, Some(second), _) if first.len() + second.len() < LABEL_MAX => {
+            format!("{first} {second}")
+        }
+        (first, ..) => first.chars().take(LABEL_MAX).collect(),
+    }
+}
+
+fn ports(world: &World) -> Vec<u16> {
+    let mut ports: Vec<u16> = world.servers().map(|(_, port, _)| port.number()).collect();
+    ports.sort();
+    ports
+}
+
+fn clients(world: &World) -> Vec<String> {
+    let used = world.clients().iter().map(|&(_, actor)| actor);
+    used.chain(world.outside()).map(|actor| world.name(actor).to_owned()).collect()
+}
+
+fn lanes(session: &Session, moments: &[Moments]) -> Vec<Lane> {
+    let origin = session.world().origin();
+    let lane = |(number, (branch, moments)): (usize, (&Branch, &Moments))| {
+        let from = branch.from().map_or(origin, |(_, at)| at);
+        let after_fork = |&(position, moment): &(usize, Moment)| {
+            let event = branch.trace().get(position)?;
+            (number == 0 || event.at > from).then(|| (event.at.since(origin), moment))
+        };
+        Lane {
+            branch: number,
+            name: branch.name().to_owned(),
+            from: from.since(origin),
+            until: branch.ends_at().since(origin),
+            is_current: number == session.current(),
+            moments: moments.all().iter().filter_map(after_fork).collect(),
+        }
+    };
+    session.branches().iter().zip(moments).enumerate().map(lane).collect()
+}
+
+/// Whether `place` is at the end of the run, with no later event to display.
+fn is_present(session: &Session, place: Place) -> bool {
+    let trace = session.trace();
+    let first_after = place.position.map_or_else(|| trace.at(place.at), |position| position + 1);
+    let is_news = |position| trace.get(position).is_some_and(view::is_news);
+    place.at == session.ends_at() && !(first_after..trace.len()).any(is_news)
+}
+
+/// Returns the text of the last fault step up to `elapsed`, and how long ago it was.
+fn since_fault(trace: &Trace, marks: &[Mark], elapsed: Span) -> Option<(String, Span)> {
+    let is_past_fault = |mark: &&Mark| mark.moment == Moment::Step && mark.elapsed <= elapsed;
+    let fault = marks.iter().rev().find(is_past_fault)?;
+    let EventKind::Step(step) = &trace.get(fault.position)?.kind else { return None };
+    let ago = Span::from_micros(elapsed.micros() - fault.elapsed.micros());
+    let step = step.to_string();
+    Some((step.strip_prefix("$ ").unwrap_or(&step).to_owned(), ago))
+}
+
+/// Returns the message behind an event: the one that caused it, or the command that a client sends.
+fn arrow(trace: &Trace, told: &Told) -> Option<Arrow> {
+    let event = trace.get(told.position)?;
+    if let EventKind::Client(note) = &event.kind
+        && let ClientNote::Asked { node, .. } = &**note
+    {
+        let (from, to) = (told.node.clone(), node.port().to_string());
+        return Some(Arrow { from, to, what: "command".to_owned() });
+    }
+    let what = match &trace.find(event.cause?)?.kind {
+        EventKind::Received { what: What::Client { .. }, .. } => match &event.kind {
+            EventKind::Client(_) => "reply".to_owned(),
+            _ => "command".to_owned(),
+        },
+        EventKind::Received { what, .. } => view::named(what),
+        _ => return None,
+    };
+    Some(Arrow { from: told.from.clone()?, to: told.node.clone(), what })
+}

@@ -1,0 +1,234 @@
+//! Processing of received bus messages.
+//!
+//! The rule (Redis 7.0, `cluster.c: clusterProcessPacket`): first the sender is identified, then
+//! its epochs and offset are applied. A PING or MEET is answered at once on the same link, before
+//! the rest is processed. Then follow handshake, address, pong, role, slots, epoch collision and
+//! gossip.
+//!
+//! `has_news` mirrors these checks for fast-forward, and must be kept in sync with them.
+
+use std::net::Ipv4Addr;
+
+use hashslot_base::{Addr, ConnId, NodeId};
+
+use super::Member;
+use super::bus_links::Link;
+use super::peers::{Flags, MYSELF, PeerIdx};
+use crate::io::bus_message::{Body, Header, Kind, Message, Shared, Update};
+use crate::io::fact::{Fact, HandoverRefused, UpdateIgnored};
+use crate::io::notice::Notice;
+use crate::server::{Reach, Server};
+
+/// The link on which a message arrived, and the remote IP.
+#[derive(Clone, Copy)]
+struct Via {
+    conn: ConnId,
+    link: Link,
+    from: Ipv4Addr,
+}
+
+impl Member {
+    pub fn on_message(&mut self, conn: ConnId, message: &Shared, server: &mut Server) {
+        let Some(&link) = self.links.get(conn) else { return };
+        let from = match link {
+            Link::ToPeer { peer, .. } => self.peers[peer].addr.ip,
+            Link::FromPeer { from, .. } => from,
+        };
+        let via = Via { conn, link, from };
+        self.counters.received[message.kind() as usize] += 1;
+        if self.deaf_to == Some(message.kind()) {
+            return server.out().note(Fact::Logged(Notice::MessageDropped));
+        }
+        let header = &message.header;
+        let sender = self.sender_of(link, header);
+        if let Some(sender) = sender {
+            if matches!(link, Link::FromPeer { peer: tied, .. } if tied != Some(sender)) {
+                self.tie_inbound(conn, sender, server);
+            }
+            self.peers.hear(sender, server.now_ms());
+            if !self.peers[sender].in_handshake() {
+                self.learn_epochs(sender, header, server);
+                self.peers.hear_offset(sender, header.offset);
+                self.hear_of_pause(sender, header, server);
+            }
+        }
+        match (&message.body, sender) {
+            (Body::Ping(_) | Body::Pong(_) | Body::Meet(_), _) => {
+                self.on_heartbeat(via, message, sender, server);
+            }
+            (body, None) => ignore_stranger(header.sender, body, server),
+            (Body::Fail(failing), Some(sender)) => self.on_fail(sender, *failing, server),
+            (Body::AuthRequest, Some(sender)) => self.on_auth_request(sender, header, server),
+            (Body::AuthAck, Some(sender)) => self.on_vote(sender, header.current_epoch, server),
+            (Body::Update(update), Some(_)) => self.on_update(update, server),
+            (Body::MfStart, Some(sender)) => {
+                self.on_handover_request(conn, sender, header, server);
+            }
+            (Body::Publish(said), Some(_)) => drop(server.deliver(Reach::Everybody, said)),
+            (Body::PublishShard(said), Some(_)) => drop(server.deliver(Reach::Shard, said)),
+        }
+    }
+
+    /// Identifies a message's sender: the link's peer, or else the known node with the header's id
+    /// (`getNodeFromLinkAndMsg`).
+    fn sender_of(&self, link: Link, header: &Header) -> Option<PeerIdx> {
+        let tied = match link {
+            Link::ToPeer { peer, .. } => Some(peer),
+            Link::FromPeer { peer, .. } => peer,
+        };
+        match tied {
+            Some(peer) if !self.peers[peer].in_handshake() => Some(peer),
+            Some(_) | None => self.peers.find(header.sender),
+        }
+    }
+
+    fn on_heartbeat(
+        &mut self,
+        via: Via,
+        message: &Message,
+        sender: Option<PeerIdx>,
+        server: &mut Server,
+    ) {
+        let kind = message.kind();
+        if kind != Kind::Pong {
+            self.learn_own_address(via, kind, server);
+            if kind == Kind::Meet && sender.is_none() {
+                self.meet_back(via, &message.header, server);
+                self.process_gossip(message, None, server);
+            }
+            self.send_ping(via.conn, Kind::Pong, server);
+        }
+        if let Link::ToPeer { peer, .. } = via.link
+            && !self.know_peer(via, peer, sender, &message.header, server)
+        {
+            return;
+        }
+        if let (Some(sender), Kind::Ping) = (sender, kind)
+            && !self.peers[sender].in_handshake()
+        {
+            self.update_address(via, sender, &message.header, server);
+        }
+        if let (Link::ToPeer { peer, .. }, Kind::Pong) = (via.link, kind) {
+            self.hear_pong(peer, server);
+        }
+        let Some(sender) = sender else { return };
+        if server.profile().old_roles_are_ignored && self.is_old_role(sender, &message.header) {
+            return;
+        }
+        self.peers.copy_flag(sender, Flags::NOFAILOVER, message.header.flags);
+        self.peers.copy_flag(sender, Flags::MASTER_FAILED, message.header.flags);
+        self.learn_role(sender, &message.header, server);
+        self.learn_slots(sender, &message.header, server);
+        self.settle_collision(sender, &message.header, server);
+        self.process_gossip(message, Some(sender), server);
+        self.learn_hostname(sender, message, server);
+        self.learn_shard(sender, &message.header);
+        self.forget_with(&message.header, server);
+    }
+
+    /// Sets this node's own IP from the local address of an inbound link: on MEET, or on PING if it
+    /// is unknown. Skipped if an IP is announced.
+    fn learn_own_address(&mut self, via: Via, kind: Kind, server: &mut Server) {
+        let Link::FromPeer { at, .. } = via.link else { return };
+        if self.announces_ip(server) {
+            return;
+        }
+        let known = self.peers.me().addr.ip;
+        if (kind == Kind::Meet || known.is_unspecified()) && known != at {
+            self.peers[MYSELF].addr.ip = at;
+            server.out().note(Fact::Logged(Notice::OwnAddress { ip: at }));
+            self.todo.save = true;
+        }
+    }
+
+    /// Handles a MEET from an unknown node by starting a handshake with it.
+    fn meet_back(&mut self, via: Via, header: &Header, server: &mut Server) {
+        let ip = if header.addr.ip.is_unspecified() { via.from } else { header.addr.ip };
+        let addr = Addr { ip, ..header.addr };
+        let id = NodeId::random(server.dice());
+        self.add_peer(id, addr, Flags::HANDSHAKE, server);
+        server.out().note(Fact::HandshakeStarted { with: addr });
+        self.todo.save = true;
+    }
+
+    /// Checks the sender id of a message on an outbound link: it completes a handshake, or must
+    /// match the known id. Returns whether to continue processing the message.
+    fn know_peer(
+        &mut self,
+        via: Via,
+        peer: PeerIdx,
+        sender: Option<PeerIdx>,
+        header: &Header,
+        server: &mut Server,
+    ) -> bool {
+        if !self.peers[peer].in_handshake() {
+            return self.check_name(via.conn, peer, header, server);
+        }
+        if let Some(known) = sender {
+            server.out().note(Fact::Logged(Notice::KnownAlready { peer: self.peers[known].id }));
+            self.update_address(via, known, header, server);
+            self.delete_peer(peer, server);
+            return false;
+        }
+        self.peers.rename(peer, header.sender);
+        let role = if header.flags.any(Flags::MASTER) { Flags::MASTER } else { Flags::REPLICA };
+        let flags = &mut self.peers[peer].flags;
+        *flags = flags.without(Flags::HANDSHAKE).with(role);
+        server.out().note(Fact::PeerLearned { peer: header.sender, from: None });
+        self.todo.save = true;
+        // The sender was unknown when this message arrived, so only its pong is processed.
+        true
+    }
+
+    /// Returns whether the sender id matches the link's peer. If not, flags the peer NOADDR and
+    /// closes the link.
+    fn check_name(
+        &mut self,
+        conn: ConnId,
+        peer: PeerIdx,
+        header: &Header,
+        server: &mut Server,
+    ) -> bool {
+        if self.peers[peer].id == header.sender {
+            return true;
+        }
+        server.out().note(Fact::PeerIdMismatch { peer: self.peers[peer].id, found: header.sender });
+        self.peers[peer].flags.set(Flags::NOADDR);
+        let addr = &mut self.peers[peer].addr;
+        *addr = Addr { ip: Ipv4Addr::UNSPECIFIED, port: 0, bus_port: 0 };
+        self.free_link(conn, server);
+        self.todo.save = true;
+        false
+    }
+
+    /// Updates a known sender's address from its header, unless the message came on the outbound
+    /// link to it (`nodeUpdateAddressIfNeeded`).
+    fn update_address(&mut self, via: Via, sender: PeerIdx, header: &Header, server: &mut Server) {
+        let is_own_link = matches!(via.link, Link::ToPeer { peer, .. } if peer == sender);
+        if is_own_link || sender == MYSELF {
+            return;
+        }
+        let ip = if header.addr.ip.is_unspecified() { via.from } else { header.addr.ip };
+        let addr = Addr { ip, ..header.addr };
+        if self.peers[sender].addr == addr {
+            return;
+        }
+        self.take_address(sender, addr, None, server);
+        if self.peers.me().master == Some(sender) {
+            self.follow(sender, server);
+        }
+        self.todo.update_state_and_save();
+    }
+}
+
+/// Emits a fact for an ignored FAIL, UPDATE or MFSTART from an unknown node.
+fn ignore_stranger(from: NodeId, said: &Body, server: &mut Server) {
+    server.out().note(match *said {
+        Body::Fail(about) => Fact::FailIgnored { from, about },
+        Body::Update(Update { id: about, .. }) => {
+            Fact::UpdateIgnored { about, why: UpdateIgnored::UnknownSender }
+        }
+        Body::MfStart => Fact::HandoverRefused { by: from, why: HandoverRefused::UnknownSender },
+        _ => return,
+    });
+}

@@ -1,0 +1,197 @@
+//! The cluster cron, which runs ten times a second.
+//!
+//! The rule (Redis 7.0, `cluster.c: clusterCron`, `replication.c: replicationCron`):
+//! 1. First pass over the peers: count the PFAIL nodes, drop timed-out handshakes, open missing
+//!    links.
+//! 2. In every tenth run, ping one of five random peers: the one whose last pong is oldest.
+//! 3. Second pass: close links that receive nothing, ping nodes that have been silent for half of
+//!    node-timeout, flag as PFAIL those silent for longer than node-timeout. A master in a manual
+//!    failover pings its replica in every run.
+//! 4. Abort a timed-out manual failover. A replica runs its election and replica migration. The
+//!    cluster state is recomputed if something changed or the state is fail.
+//!
+//! The replication cron runs separately, once a second.
+//!
+//! During fast-forward, the world performs the pings of rules 2 and 3.
+
+use hashslot_base::Dice;
+
+use super::Member;
+use super::bus_links::Link;
+use super::peers::{Flags, MYSELF, PeerIdx};
+use crate::io::bus_message::{Health, Kind};
+use crate::io::fact::Fact;
+use crate::server::Server;
+
+/// The lower bound of the handshake timeout, which is otherwise node-timeout.
+const HANDSHAKE_LEAST_MS: u64 = 1_000;
+const RANDOM_PEERS: usize = 5;
+
+impl Member {
+    pub fn on_tick(&mut self, server: &mut Server) {
+        self.see_to_links(server);
+        if server.is_new_second() {
+            self.ping_random_peer(server);
+        }
+        let census = self.count_orphans();
+        self.watch_peers(server);
+        if self.peers.me().is_replica() {
+            self.follow_master(server);
+        }
+        self.end_late_failover(server);
+        if self.peers.me().is_replica() {
+            self.see_to_manual_failover(server);
+            self.handle_election(server);
+            self.consider_migration(&census, server);
+        }
+        if std::mem::take(&mut self.todo.update_state) || self.state.health == Health::Fail {
+            self.update_state(server);
+        }
+    }
+
+    /// Starts replication if this replica is not replicating and its master's address is known.
+    fn follow_master(&mut self, server: &mut Server) {
+        let Some(master) = self.peers.me().master else { return };
+        let is_known = !self.peers[master].addr.ip.is_unspecified();
+        if server.replication().link_phase().is_none() && is_known {
+            self.follow(master, server);
+        }
+    }
+
+    /// Counts PFAIL nodes, drops timed-out handshakes and opens missing links (rule 1). Skipped if
+    /// the peer table is unchanged and had no handshake last time.
+    fn see_to_links(&mut self, server: &mut Server) {
+        if self.linked_at == Some(self.peers.version()) {
+            return;
+        }
+        let now_ms = server.now_ms();
+        let handshake_ms = server.config().node_timeout_ms.max(HANDSHAKE_LEAST_MS);
+        self.pfail_count = 0;
+        let mut in_handshake = false;
+        let mut place = 0;
+        while let Some(&index) = self.peers.indices().get(place) {
+            let peer = &self.peers[index];
+            place += 1;
+            if index == MYSELF || peer.flags.any(Flags::NOADDR) {
+                continue;
+            }
+            self.pfail_count += usize::from(peer.is_pfail());
+            in_handshake |= peer.in_handshake();
+            let since_ms = |index| now_ms.saturating_sub(self.peers.cold(index).created_ms);
+            if peer.in_handshake() && since_ms(index) > handshake_ms {
+                server.out().note(Fact::HandshakeExpired { with: peer.addr });
+                self.delete_peer(index, server);
+                place -= 1;
+            } else if peer.link.is_none() {
+                self.open_link(index, server);
+            }
+        }
+        self.linked_at = (!in_handshake).then(|| self.peers.version());
+    }
+
+    /// Pings the peer with the oldest pong among five random ones (rule 2).
+    fn ping_random_peer(&mut self, server: &mut Server) {
+        let peers = &self.peers;
+        let oldest = draw_oldest(server.dice(), peers.len(), |place| {
+            let index = peers.indices()[place];
+            let peer = &peers[index];
+            let is_fit = index != MYSELF
+                && peer.link.is_some()
+                && peer.ping_sent_ms == 0
+                && !peer.in_handshake();
+            is_fit.then_some(peer.pong_received_ms)
+        });
+        if let Some(link) = oldest.and_then(|place| peers[peers.indices()[place]].link) {
+            self.send_ping(link, Kind::Ping, server);
+        }
+    }
+
+    /// The cutoff for pings: a peer whose last pong is before this time, half a node-timeout ago,
+    /// is pinged.
+    pub(super) fn old_pong_ms(&self, server: &Server) -> u64 {
+        server.now_ms().saturating_sub(server.config().node_timeout_ms / 2)
+    }
+
+    /// Checks each peer that has a pending ping or an old pong (rule 3). Usually there is none.
+    fn watch_peers(&mut self, server: &mut Server) {
+        let hands_over = self.heir().is_some();
+        let old_ms = self.old_pong_ms(server);
+        for place in 1..self.peers.len() {
+            let index = self.peers.indices()[place];
+            let peer = &self.peers[index];
+            if peer.ping_sent_ms != 0 || peer.pong_received_ms < old_ms || hands_over {
+                self.watch_peer(index, server);
+            }
+        }
+    }
+
+    fn watch_peer(&mut self, index: PeerIdx, server: &mut Server) {
+        if self.peers[index].flags.any(Flags::NOADDR.with(Flags::HANDSHAKE)) {
+            return;
+        }
+        let waits = self.peers[index].ping_sent_ms != 0;
+        if waits {
+            self.drop_silent_link(index, server);
+        }
+        let peer = &self.peers[index];
+        let pong_age_ms = server.now_ms().saturating_sub(peer.pong_received_ms);
+        let is_due = !waits && pong_age_ms > server.config().node_timeout_ms / 2;
+        match peer.link {
+            Some(link) if is_due || self.heir() == Some(peer.id) => {
+                self.send_ping(link, Kind::Ping, server);
+            }
+            Some(_) | None if waits => self.suspect_if_silent(index, server),
+            Some(_) | None => {}
+        }
+    }
+
+    /// Closes a link older than node-timeout if a ping has been pending and no data has arrived for
+    /// half of it. The connection itself may be broken, so it is reopened.
+    fn drop_silent_link(&mut self, index: PeerIdx, server: &mut Server) {
+        let now_ms = server.now_ms();
+        let timeout_ms = server.config().node_timeout_ms;
+        let peer = &self.peers[index];
+        let age = |since_ms: u64| now_ms.saturating_sub(since_ms);
+        let silent_ms = age(self.peers.cold(index).data_received_ms);
+        let is_quiet = peer.ping_sent_ms != 0
+            && age(peer.ping_sent_ms) > timeout_ms / 2
+            && silent_ms > timeout_ms / 2;
+        let (true, Some(link)) = (is_quiet, peer.link) else { return };
+        let Some(Link::ToPeer { created_ms, .. }) = self.links.get(link) else { return };
+        if age(*created_ms) > timeout_ms {
+            server.out().note(Fact::LinkDropped { peer: peer.id, silent_ms });
+            self.peers.cold_mut(index).seldom_mut().link_lost = true;
+            self.free_link(link, server);
+        }
+    }
+
+    /// Deletes a peer with its slots, open slots and links (`clusterDelNode`).
+    pub(super) fn delete_peer(&mut self, index: PeerIdx, server: &mut Server) {
+        self.slots.free_all_of(&mut self.peers, index);
+        self.open.forget(index);
+        let links = [self.peers[index].link, self.peers.cold(index).inbound];
+        for link in links.into_iter().flatten() {
+            self.free_link(link, server);
+        }
+        self.peers.remove(index);
+    }
+}
+
+/// Samples five of `known` peers and returns the position of the one with the oldest pong.
+/// `pong_ms` returns a peer's last pong time, or `None` if it must not be pinged.
+pub fn draw_oldest(
+    dice: &mut Dice,
+    known: usize,
+    pong_ms: impl Fn(usize) -> Option<u64>,
+) -> Option<usize> {
+    let mut oldest: Option<(u64, usize)> = None;
+    for _ in 0..RANDOM_PEERS {
+        let place = dice.below(known as u64) as usize;
+        if let Some(ms) = pong_ms(place)
+            && oldest.is_none_or(|(best_ms, _)| ms < best_ms)
+        {
+            oldest = Some((ms, place));
+        }
+    }
+    oldest.map(|(_, place)| place)
+}

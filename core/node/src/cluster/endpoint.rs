@@ -1,0 +1,112 @@
+//! Announced addresses and hostnames, and the endpoints reported to clients.
+//!
+//! The problem: a node behind NAT, or one whose clients verify hostnames (TLS), cannot be reached
+//! at its socket address. The idea: a node *announces* another address, or a hostname; other nodes
+//! pass the hostname on to clients, but never use it themselves.
+//!
+//! The rule (Redis 7.0, `cluster.c: clusterUpdateMyselfIp, clusterUpdateMyselfAnnouncedPorts,
+//! updateAnnouncedHostname, clusterProcessPingExtensions, getPreferredEndpoint`):
+//! 1. An announced IP is sent in every header, and the node no longer learns its own address from
+//!    sockets. Without one the field is empty, and the receiver uses the socket's peer address.
+//! 2. Announced ports replace the real ones; the bus port stays the real one unless it is announced
+//!    too.
+//! 3. A hostname is sent as an extension of PING, PONG and MEET; a message without it clears the
+//!    hostname. It is saved only with the next change that triggers a save.
+//! 4. Redirects, CLUSTER SLOTS and SHARDS use the endpoint type preferred *by the replying node*:
+//!    the IP; the hostname, or `?` if there is none; or nothing, which means the host that the
+//!    client contacted.
+
+use std::net::Ipv4Addr;
+use std::sync::Arc;
+
+use hashslot_base::{Addr, ConnId};
+
+use super::Member;
+use super::peers::{MYSELF, PeerIdx};
+use crate::io::bus_message::Message;
+use crate::io::fact::Fact;
+use crate::server::{Endpoint, Server};
+
+/// The default offset of the bus port from the client port (`CLUSTER_PORT_INCR`).
+pub(super) const BUS_PORT_DISTANCE: u16 = 10_000;
+
+impl Member {
+    /// The hostname that this node announces.
+    pub(super) fn announced_hostname(&self, server: &Server) -> Option<Arc<str>> {
+        let hostname = &server.config().announce_hostname;
+        (!hostname.is_empty()).then(|| Arc::from(&**hostname))
+    }
+
+    pub(super) fn announces_ip(&self, server: &Server) -> bool {
+        !server.config().announce_ip.is_empty()
+    }
+
+    /// This node's address for message headers: the IP is unspecified unless one is announced
+    /// (rules 1 and 2).
+    pub(super) fn announced_addr(&self, server: &Server) -> Addr {
+        let me = self.peers.me().addr;
+        let ip = if self.announces_ip(server) { me.ip } else { Ipv4Addr::UNSPECIFIED };
+        Addr { ip, ..me }
+    }
+
+    /// Applies the `cluster-announce-*` settings to this node's own entry.
+    pub(super) fn update_own_address(&mut self, server: &Server) {
+        let config = &server.config();
+        let port = |announced: u64, own: u16| match u16::try_from(announced) {
+            Ok(0) | Err(_) => own,
+            Ok(port) => port,
+        };
+        let mut addr = Addr {
+            ip: self.peers.me().addr.ip,
+            port: port(config.announce_port, server.listens_at().port),
+            bus_port: port(config.announce_bus_port, server.listens_at().bus_port),
+        };
+        if let Ok(announced) = config.announce_ip.parse() {
+            addr.ip = announced;
+            self.announced_ip = Some(announced);
+        } else if self.announced_ip.take().is_some() {
+            addr.ip = Ipv4Addr::UNSPECIFIED;
+        }
+        self.peers[MYSELF].addr = addr;
+        let known = self.peers.cold(MYSELF).seldom().hostname.as_deref().unwrap_or_default();
+        if known != server.config().announce_hostname {
+            self.peers.cold_mut(MYSELF).seldom_mut().hostname = self.announced_hostname(server);
+        }
+    }
+
+    /// Updates the sender's hostname from a heartbeat's extension (rule 3).
+    pub(super) fn learn_hostname(
+        &mut self,
+        sender: PeerIdx,
+        message: &Message,
+        server: &mut Server,
+    ) {
+        if self.peers.cold(sender).seldom().hostname == message.hostname {
+            return;
+        }
+        let hostname = message.hostname.clone();
+        let peer = self.peers[sender].id;
+        server
+            .out()
+            .note(Fact::HostnameHeard { peer, hostname: hostname.as_deref().map(Box::from) });
+        self.peers.cold_mut(sender).seldom_mut().hostname = hostname;
+    }
+
+    /// The hostname of a node, if one is known.
+    pub(super) fn hostname_of<'a>(&'a self, index: PeerIdx, server: &'a Server) -> Option<&'a str> {
+        match index {
+            MYSELF => Some(&*server.config().announce_hostname).filter(|name| !name.is_empty()),
+            _ => self.peers.cold(index).seldom().hostname.as_deref(),
+        }
+    }
+
+    /// A node's endpoint for redirects and CLUSTER SLOTS (`getPreferredEndpoint`); empty if the
+    /// client should reuse the host that it contacted.
+    pub(super) fn endpoint_of(&self, index: PeerIdx, client: ConnId, server: &Server) -> String {
+        match server.config().preferred_endpoint {
+            Endpoint::Ip => server.ip_for(client, self.peers[index].addr),
+            Endpoint::Hostname => self.hostname_of(index, server).unwrap_or("?").to_owned(),
+            Endpoint::Unknown => String::new(),
+        }
+    }
+}

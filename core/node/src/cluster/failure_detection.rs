@@ -1,0 +1,181 @@
+//! Failure detection: PFAIL, failure reports and FAIL.
+//!
+//! The problem: a node that does not reply may be dead, slow, or partitioned from me alone. The
+//! idea: PFAIL is my own opinion; FAIL is the opinion of a majority of the masters that own slots.
+//!
+//! The rule (Redis 7.0, `cluster.c: clusterCron, markNodeAsFailingIfNeeded,
+//! clusterNodeCleanupFailureReports, clearNodeFailureIfNeeded`):
+//! 1. PFAIL: a ping is pending, and neither its pong nor any other data has come from the node for
+//!    longer than node-timeout.
+//! 2. Masters report their suspicions in gossip; such a failure report is valid for two node
+//!    timeouts.
+//! 3. FAIL: I have flagged the node PFAIL myself, and a majority of the masters with slots reports
+//!    it, counting me if I am a master and the dead one in the total. Any node that reaches this
+//!    count, even a replica, broadcasts a FAIL message.
+//! 4. FAIL is cleared when the node replies again: at once for replicas and masters without slots,
+//!    and for a master with slots only after two node timeouts in which no replica took its slots.
+
+use hashslot_base::NodeId;
+
+use super::Member;
+use super::peers::{Flags, MYSELF, PeerIdx};
+use crate::io::bus_message::Body;
+use crate::io::fact::{Fact, FailCleared};
+use crate::server::Server;
+
+impl Member {
+    /// Flags a node PFAIL if it has been silent for longer than node-timeout (rule 1). Called in
+    /// every cron run for each node with a pending ping.
+    pub(super) fn suspect_if_silent(&mut self, index: PeerIdx, server: &mut Server) {
+        let now_ms = server.now_ms();
+        let peer = &self.peers[index];
+        let ping_delay_ms = now_ms.saturating_sub(peer.ping_sent_ms);
+        if ping_delay_ms <= server.config().node_timeout_ms
+            || peer.flags.any(Flags::PFAIL.with(Flags::FAIL))
+        {
+            return;
+        }
+        let data_delay_ms = now_ms.saturating_sub(self.peers.cold(index).data_received_ms);
+        let silent_ms = ping_delay_ms.min(data_delay_ms);
+        if silent_ms <= server.config().node_timeout_ms {
+            return;
+        }
+        let peer = &mut self.peers[index];
+        peer.flags.set(Flags::PFAIL);
+        let ping_sent_ms = peer.ping_sent_ms;
+        server.out().note(Fact::PfailSet { peer: peer.id, silent_ms, ping_sent_ms });
+        self.todo.update_state = true;
+    }
+
+    /// Adds or refreshes master `by`'s failure report about a node (`clusterNodeAddFailureReport`).
+    pub(super) fn add_report(&mut self, index: PeerIdx, by: PeerIdx, server: &mut Server) {
+        let now_ms = server.now_ms();
+        if self.peers.reports.add(index, by, now_ms) {
+            let (have, needed) = (self.count_verdicts(index, server), self.majority());
+            let (peer, by) = (self.peers[index].id, self.peers[by].id);
+            server.out().note(Fact::ReportAdded { peer, by, have, needed });
+        }
+    }
+
+    /// Removes master `by`'s failure report about a node (`clusterNodeDelFailureReport`).
+    pub(super) fn drop_report(&mut self, index: PeerIdx, by: PeerIdx, server: &mut Server) {
+        if self.peers.reports.retain(index, |reporter, _| reporter != by) > 0 {
+            let (peer, by) = (self.peers[index].id, self.peers[by].id);
+            server.out().note(Fact::ReportDropped { peer, by });
+        }
+    }
+
+    /// Drops the expired failure reports about a node and counts the rest
+    /// (`clusterNodeFailureReportsCount`).
+    pub(super) fn valid_reports(&mut self, index: PeerIdx, server: &Server) -> u64 {
+        let validity_ms = server.config().node_timeout_ms * server.profile().report_validity_factor;
+        let now_ms = server.now_ms();
+        let is_valid = |_, at_ms| now_ms.saturating_sub(at_ms) <= validity_ms;
+        self.peers.reports.retain(index, is_valid);
+        self.peers.reports.count(index)
+    }
+
+    /// Counts the masters that report a node as failing, including this node if it is one.
+    fn count_verdicts(&mut self, index: PeerIdx, server: &Server) -> u64 {
+        let mine = u64::from(self.may_judge(MYSELF, server) && self.peers[index].is_pfail());
+        self.valid_reports(index, server) + mine
+    }
+
+    /// Whether a node's failure reports count: it must be a master and, in some versions, have
+    /// slots.
+    pub(super) fn may_judge(&self, index: PeerIdx, server: &Server) -> bool {
+        let peer = &self.peers[index];
+        peer.is_master() && (peer.serves() || server.profile().empty_masters_judge)
+    }
+
+    /// Promotes PFAIL to FAIL and broadcasts it if the quorum is reached
+    /// (`markNodeAsFailingIfNeeded`, rule 3). Called whenever a master's gossip reports the node.
+    pub(super) fn judge_failure(&mut self, index: PeerIdx, server: &mut Server) {
+        let peer = &self.peers[index];
+        if !peer.is_pfail() || peer.is_fail() {
+            return;
+        }
+        let id = peer.id;
+        let (have, needed) = (self.count_verdicts(index, server), self.majority());
+        if have < needed {
+            return self.note_missed_quorum(index, have, needed, server);
+        }
+        let scope = server.out().begin(Fact::FailSet { peer: id, have, needed });
+        self.set_fail(index, server);
+        let message = self.message(Body::Fail(id), server);
+        self.broadcast(&message, server);
+        server.out().end(scope);
+    }
+
+    /// Emits `QuorumMissed`, once for each number of reports.
+    fn note_missed_quorum(&mut self, index: PeerIdx, have: u64, needed: u64, server: &mut Server) {
+        if self.peers.cold(index).seldom().missed_quorum != have {
+            self.peers.cold_mut(index).seldom_mut().missed_quorum = have;
+            server.out().note(Fact::QuorumMissed { peer: self.peers[index].id, have, needed });
+        }
+    }
+
+    fn set_fail(&mut self, index: PeerIdx, server: &Server) {
+        let fail_time_ms = server.now_ms();
+        let seldom = self.peers.cold_mut(index).seldom_mut();
+        (seldom.fail_time_ms, seldom.missed_quorum) = (fail_time_ms, 0);
+        let flags = &mut self.peers[index].flags;
+        *flags = flags.without(Flags::PFAIL).with(Flags::FAIL);
+        if server.profile().best_starts_at_once && self.peers.me().master == Some(index) {
+            // Never cleared: Valkey 9 clears it from the master's flags instead.
+            self.peers[MYSELF].flags.set(Flags::MASTER_FAILED);
+            self.todo.election = true;
+        }
+        self.todo.update_state_and_save();
+    }
+
+    /// Handles a FAIL message. It is accepted from any known sender, about any node but this one.
+    pub(super) fn on_fail(&mut self, sender: PeerIdx, failing: NodeId, server: &mut Server) {
+        let Some(index) = self.peers.find(failing) else { return };
+        if index == MYSELF || self.peers[index].is_fail() {
+            return;
+        }
+        server.out().note(Fact::FailHeard { peer: failing, from: self.peers[sender].id });
+        self.set_fail(index, server);
+    }
+
+    /// Handles a pong on the outbound link: clears PFAIL at once, and FAIL according to rule 4.
+    pub(super) fn hear_pong(&mut self, index: PeerIdx, server: &mut Server) {
+        let now_ms = server.now_ms();
+        self.peers.pong(index, now_ms);
+        let peer = &self.peers[index];
+        if peer.is_pfail() {
+            server.out().note(Fact::PfailCleared { peer: peer.id });
+            self.peers[index].flags.clear(Flags::PFAIL);
+            self.peers.cold_mut(index).seldom_mut().missed_quorum = 0;
+            self.todo.update_state_and_save();
+        } else if peer.is_fail() {
+            self.clear_fail_if_due(index, server);
+        }
+    }
+
+    fn clear_fail_if_due(&mut self, index: PeerIdx, server: &mut Server) {
+        let now_ms = server.now_ms();
+        let undo_ms = server.config().node_timeout_ms * server.profile().fail_undo_factor;
+        let due_ms = self.peers.cold(index).seldom().fail_time_ms + undo_ms;
+        let peer = &self.peers[index];
+        let why = match (peer.is_replica(), peer.serves()) {
+            (true, _) => FailCleared::ReplicaReachable,
+            (false, false) => FailCleared::MasterWithoutSlots,
+            (false, true) if now_ms > due_ms => FailCleared::NobodyServesItsSlots,
+            (false, true) => return self.note_kept_fail(index, due_ms, server),
+        };
+        server.out().note(Fact::FailCleared { peer: peer.id, why });
+        self.peers[index].flags.clear(Flags::FAIL);
+        self.peers.cold_mut(index).seldom_mut().kept_fail_ms = 0;
+        self.todo.update_state_and_save();
+    }
+
+    /// Emits `FailKept`, once per failure, for a reachable master that stays flagged FAIL.
+    fn note_kept_fail(&mut self, index: PeerIdx, until_ms: u64, server: &mut Server) {
+        if self.peers.cold(index).seldom().kept_fail_ms != until_ms {
+            self.peers.cold_mut(index).seldom_mut().kept_fail_ms = until_ms;
+            server.out().note(Fact::FailKept { peer: self.peers[index].id, until_ms });
+        }
+    }
+}

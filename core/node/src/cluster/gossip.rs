@@ -1,0 +1,298 @@
+//! Gossip: building heartbeats, and processing their entries about other nodes.
+//!
+//! The problem: every node must learn about every other, without each message listing all nodes.
+//! The idea: a message carries a few random entries, and all nodes that the sender suspects.
+//!
+//! The rule (Redis 7.0, `cluster.c: clusterSendPing, clusterProcessGossipSection`): a tenth of the
+//! known nodes, at least 3, are sampled; then PFAIL nodes are added, up to the number that the last
+//! cron run counted, so a suspicion spreads one cron run after it arose. Times are whole seconds.
+
+use std::sync::Arc;
+
+use hashslot_base::{Addr, ConnId, Dice, NodeId};
+
+use super::Member;
+use super::bus_links::Link;
+use super::peers::{Cold, Flags, MYSELF, Peer, PeerIdx, Telling};
+use crate::io::bus_message::{self, Body, Gossip, Header, Health, Kind, Manual, Message};
+use crate::io::fact::Fact;
+use crate::server::Server;
+
+/// How far in the future a gossiped pong time may lie, in ms.
+const FUTURE_TOLERANCE_MS: u64 = 500;
+/// The number of gossip entries looked up before any is processed, so that their cache misses
+/// overlap.
+const AHEAD: usize = 16;
+
+/// The inputs of a message header; the cached header is valid while they are unchanged.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct Grounds {
+    peers: u64,
+    addr: Addr,
+    current_epoch: u64,
+    offset: u64,
+    state: Health,
+    manual: Manual,
+}
+
+impl Member {
+    /// Builds the header of this node's messages (`clusterBuildMessageHdr`).
+    pub(super) fn header(&self, server: &Server) -> Header {
+        let me = self.peers.me();
+        let shard = self.peers.shard_master(MYSELF).unwrap_or(MYSELF);
+        let shard = self.peers.cold(shard);
+        let header = Header {
+            current_epoch: self.epochs.current,
+            config_epoch: shard.config_epoch,
+            offset: server.replication().offset(),
+            slots: shard.slots().clone(),
+            master: me.master.map(|master| self.peers[master].id),
+            shard: self.shard_of(MYSELF),
+            forgotten: self.forgotten(server),
+            flags: me.flags,
+            state: self.state.health,
+            manual: self.manual_mark(),
+            ..Header::new(me.id, self.announced_addr(server))
+        };
+        header.sealed()
+    }
+
+    /// Builds a message with this node's header and the given body.
+    pub(super) fn message(&mut self, body: Body, server: &Server) -> bus_message::Shared {
+        Arc::new(Message { header: self.shared_header(server), body, hostname: None })
+    }
+
+    /// Builds a PING, PONG or MEET with its gossip section, reusing a pooled message if possible.
+    pub fn heartbeat(&mut self, kind: Kind, server: &mut Server) -> bus_message::Shared {
+        let mut message =
+            server.out().spare().unwrap_or_else(|| self.message(Body::Ping(Vec::new()), server));
+        let blank = Arc::get_mut(&mut message).expect("nobody else has a spare one");
+        let mut gossip = std::mem::take(blank.gossip_mut());
+        gossip.clear();
+        self.choose_gossip(&mut gossip, server);
+        blank.body = match kind {
+            Kind::Ping => Body::Ping(gossip),
+            Kind::Pong => Body::Pong(gossip),
+            Kind::Meet => Body::Meet(gossip),
+            _ => unreachable!("only pings, pongs and meets carry gossip"),
+        };
+        blank.header = self.shared_header(server);
+        blank.hostname = self.announced_hostname(server);
+        message
+    }
+
+    /// Returns the cached header, rebuilding it if this node's state has changed.
+    pub fn shared_header(&mut self, server: &Server) -> Arc<Header> {
+        let grounds = Grounds {
+            peers: self.peers.version(),
+            addr: self.announced_addr(server),
+            current_epoch: self.epochs.current,
+            offset: server.replication().offset(),
+            state: self.state.health,
+            manual: self.manual_mark(),
+        };
+        match &self.said {
+            Some((said, header)) if *said == grounds => header.clone(),
+            Some(_) | None => {
+                let header = Arc::new(self.header(server));
+                self.said = Some((grounds, header.clone()));
+                header
+            }
+        }
+    }
+
+    /// Sends a PING, PONG or MEET on a link (`clusterSendPing`). A PING on an outbound link sets
+    /// the peer's `ping_sent_ms`.
+    pub(super) fn send_ping(&mut self, conn: ConnId, kind: Kind, server: &mut Server) {
+        if kind == Kind::Ping
+            && let Some(Link::ToPeer { peer, .. }) = self.links.get(conn)
+        {
+            self.peers.ping(*peer, server.now().millis());
+        }
+        let message = self.heartbeat(kind, server);
+        self.send_message(conn, message, server);
+    }
+
+    fn choose_gossip(&mut self, chosen: &mut Vec<Gossip>, server: &mut Server) {
+        let mut dice = Dice::of(server.dice().bits());
+        self.peers.begin_telling();
+        draw_told(&mut dice, self.peers.len(), |place| match self.peers.tell(place) {
+            Telling::First(peer) => {
+                chosen.push(entry_about(peer));
+                Drawn::Told
+            }
+            Telling::Unfit => Drawn::Unfit,
+            Telling::Again | Telling::Elsewhere => Drawn::Again,
+        });
+        let known = self.peers.indices().iter().map(|&index| &self.peers[index]);
+        let is_strange = |peer: &Peer| peer.flags.any(Flags::HANDSHAKE.with(Flags::NOADDR));
+        let suspects = known.filter(|peer| peer.is_pfail() && !is_strange(peer));
+        chosen.extend(suspects.take(self.pfail_count).map(entry_about));
+    }
+
+    /// Processes a message's gossip section (`clusterProcessGossipSection`); `sender` is `None` if
+    /// it is unknown.
+    pub(super) fn process_gossip(
+        &mut self,
+        message: &Message,
+        sender: Option<PeerIdx>,
+        server: &mut Server,
+    ) {
+        for entries in message.gossip().chunks(AHEAD) {
+            let mut rows = [None; AHEAD];
+            for (row, entry) in rows.iter_mut().zip(entries) {
+                *row = self.peers.find(entry.id);
+            }
+            for (row, entry) in rows.into_iter().zip(entries) {
+                self.read_entry(row, entry, (message.header.sender, sender), server);
+            }
+        }
+    }
+
+    /// Processes one gossip entry. `index` is the result of the batched lookup of its node; the
+    /// tuple holds the sender's id and, if known, its index.
+    fn read_entry(
+        &mut self,
+        index: Option<PeerIdx>,
+        entry: &Gossip,
+        teller: (NodeId, Option<PeerIdx>),
+        server: &mut Server,
+    ) {
+        match (index.or_else(|| self.peers.find(entry.id)), teller.1) {
+            (Some(index), _) if self.is_undoubted(index, entry) => {
+                self.hear_pong_of(index, entry, server)
+            }
+            (Some(index), _) => self.hear_about(index, entry, teller, server),
+            (None, Some(sender)) if !entry.flags.any(Flags::NOADDR) => {
+                if !self.is_blacklisted(entry.id, sender, server) {
+                    // Added with the gossiped flags. This alone does not trigger a save.
+                    self.add_peer(entry.id, entry.addr, entry.flags.without(Flags::MYSELF), server);
+                    let from = Some(self.peers[sender].id);
+                    server.out().note(Fact::PeerLearned { peer: entry.id, from });
+                }
+            }
+            (None, _) => {}
+        }
+    }
+
+    /// Whether neither the entry nor this node flags the node as failing, and there are no failure
+    /// reports at all. True for nearly all entries.
+    fn is_undoubted(&self, index: PeerIdx, entry: &Gossip) -> bool {
+        !entry.flags.with(self.peers[index].flags).any(Flags::FAIL.with(Flags::PFAIL))
+            && self.peers.reports.is_empty()
+    }
+
+    /// Adopts a newer pong time from a gossip entry if no ping is pending, which postpones the next
+    /// ping.
+    fn hear_pong_of(&mut self, index: PeerIdx, entry: &Gossip, server: &Server) {
+        let pong_ms = u64::from(entry.pong_received_s) * 1_000;
+        let peer = &self.peers[index];
+        if peer.ping_sent_ms == 0
+            && pong_ms > peer.pong_received_ms
+            && pong_ms <= server.now_ms() + FUTURE_TOLERANCE_MS
+        {
+            self.peers.refresh(index, pong_ms);
+        }
+    }
+
+    /// Applies a gossip entry about a known node: failure report, pong time and address.
+    fn hear_about(
+        &mut self,
+        index: PeerIdx,
+        entry: &Gossip,
+        (by, sender): (NodeId, Option<PeerIdx>),
+        server: &mut Server,
+    ) {
+        let suspected = entry.flags.any(Flags::FAIL.with(Flags::PFAIL));
+        if let Some(sender) = sender
+            && self.peers[sender].is_master()
+            && index != MYSELF
+        {
+            if suspected {
+                if self.may_judge(sender, server) {
+                    self.add_report(index, sender, server);
+                }
+                self.judge_failure(index, server);
+            } else {
+                self.drop_report(index, sender, server);
+            }
+        }
+        if !suspected
+            && self.peers[index].ping_sent_ms == 0
+            && self.valid_reports(index, server) == 0
+        {
+            self.hear_pong_of(index, entry, server);
+        }
+        let believed_failing = self.peers[index].flags.any(Flags::FAIL.with(Flags::PFAIL));
+        let usable = !suspected && !entry.flags.any(Flags::NOADDR);
+        if believed_failing && usable && self.peers[index].addr != entry.addr {
+            // This alone does not trigger a save.
+            self.take_address(index, entry.addr, Some(by), server);
+        }
+    }
+
+    /// Changes a peer's address and closes the outbound link to the old one. `by` is the source of
+    /// the gossip; `None` if the peer itself reported the address.
+    pub(super) fn take_address(
+        &mut self,
+        index: PeerIdx,
+        addr: Addr,
+        by: Option<NodeId>,
+        server: &mut Server,
+    ) {
+        if let Some(link) = self.peers[index].link {
+            self.free_link(link, server);
+        }
+        let peer = &mut self.peers[index];
+        peer.addr = addr;
+        peer.flags.clear(Flags::NOADDR);
+        server.out().note(Fact::AddressChanged { peer: peer.id, to: addr, by });
+    }
+
+    pub(super) fn add_peer(
+        &mut self,
+        id: NodeId,
+        addr: Addr,
+        flags: Flags,
+        server: &Server,
+    ) -> PeerIdx {
+        self.peers.add(Peer::new(id, addr, flags), Cold::new(server.now().millis()))
+    }
+}
+
+/// The outcome of sampling one node for a gossip section.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Drawn {
+    /// The node was added to the section.
+    Told,
+    /// The node is ineligible for gossip.
+    Unfit,
+    /// The node was skipped: it is already included, is the sender itself, or is flagged PFAIL.
+    Again,
+}
+
+/// Samples the gossip entries of a heartbeat from `known` nodes, as `clusterSendPing` does. The
+/// callback gets the position of each sampled node.
+pub fn draw_told(dice: &mut Dice, known: usize, mut tell: impl FnMut(usize) -> Drawn) {
+    let mut fresh = known.saturating_sub(2);
+    let wanted = (known / 10).max(3).min(fresh);
+    let mut told = 0;
+    for _ in 0..wanted * 3 {
+        if fresh == 0 || told >= wanted {
+            break;
+        }
+        let drawn = tell(dice.place(known));
+        told += usize::from(drawn == Drawn::Told);
+        fresh -= usize::from(drawn != Drawn::Again);
+    }
+}
+
+fn entry_about(peer: &Peer) -> Gossip {
+    Gossip {
+        id: peer.id,
+        ping_sent_s: (peer.ping_sent_ms / 1_000) as u32,
+        pong_received_s: (peer.pong_received_ms / 1_000) as u32,
+        addr: peer.addr,
+        flags: peer.flags,
+    }
+}

@@ -1,0 +1,76 @@
+//! CLUSTER INFO (Redis 7.0, `cluster.c: clusterCommand`).
+
+use std::fmt::Write;
+
+use hashslot_store::Reply;
+
+use super::Counters;
+use crate::cluster::Member;
+use crate::cluster::peers::{Flags, Peer};
+use crate::io::bus_message::{Health, Kind};
+use crate::server::Server;
+
+/// Builds the CLUSTER INFO reply: the cluster state in this node's view, and its message counters.
+pub(in crate::cluster) fn info(member: &Member, server: &Server) -> Reply {
+    let mut text = String::new();
+    let mut line = |name: &str, value: &dyn std::fmt::Display| {
+        write!(text, "{name}:{value}\r\n").expect("a String takes all that is written");
+    };
+    let health = member.state.health;
+    let (pfail, fail) = suspected_slots(member);
+    let assigned = u64::from(member.slots.assigned());
+    line("cluster_state", &if health == Health::Ok { "ok" } else { "fail" });
+    line("cluster_slots_assigned", &assigned);
+    line("cluster_slots_ok", &(assigned - pfail - fail));
+    line("cluster_slots_pfail", &pfail);
+    line("cluster_slots_fail", &fail);
+    if server.profile().info_counts_failures {
+        for (name, flag) in [("pfail", Flags::PFAIL), ("fail", Flags::FAIL)] {
+            line(&format!("cluster_nodes_{name}"), &count(member, flag, |_| true));
+        }
+        for (name, flag) in [("pfail", Flags::PFAIL), ("fail", Flags::FAIL)] {
+            let votes = |peer: &Peer| peer.is_master() && peer.serves();
+            line(&format!("cluster_voting_nodes_{name}"), &count(member, flag, votes));
+        }
+    }
+    line("cluster_known_nodes", &member.peers.len());
+    line("cluster_size", &member.state.size);
+    line("cluster_current_epoch", &member.epochs.current);
+    line("cluster_my_epoch", &member.config_epoch());
+    let Counters { sent, received } = &member.counters;
+    for (way, counts) in [("sent", sent), ("received", received)] {
+        for (kind, count) in Kind::ALL.into_iter().zip(counts).filter(|(_, count)| **count > 0) {
+            line(&format!("cluster_stats_messages_{}_{way}", kind.name()), count);
+        }
+        line(&format!("cluster_stats_messages_{way}"), &counts.iter().sum::<u64>());
+    }
+    if server.profile().info_counts_failures {
+        // Message sizes are not simulated.
+        for name in ["", "pubsub_", "module_"] {
+            line(&format!("cluster_stats_{name}bytes_sent"), &0);
+            line(&format!("cluster_stats_{name}bytes_received"), &0);
+        }
+    }
+    line("total_cluster_links_buffer_limit_exceeded", &0);
+    Reply::verbatim(text)
+}
+
+/// Counts the known nodes that have `flag` and satisfy the predicate.
+fn count(member: &Member, flag: Flags, holds: fn(&Peer) -> bool) -> usize {
+    let peers = member.peers.indices().iter().map(|&index| &member.peers[index]);
+    peers.filter(|peer| peer.flags.any(flag) && holds(peer)).count()
+}
+
+/// The numbers of slots whose owner is flagged PFAIL and FAIL, in this order.
+fn suspected_slots(member: &Member) -> (u64, u64) {
+    let mut sums = (0, 0);
+    for &index in member.peers.indices() {
+        let count = u64::from(member.peers.cold(index).slots().len());
+        if member.peers[index].is_fail() {
+            sums.1 += count;
+        } else if member.peers[index].is_pfail() {
+            sums.0 += count;
+        }
+    }
+    sums
+}

@@ -1,0 +1,163 @@
+//! The persistent cluster state: the contents of nodes.conf.
+//!
+//! The rule (Redis 7.0, `cluster.c: clusterSaveConfig, clusterLoadConfig`): the file holds the
+//! known nodes with their flags, masters, config epochs and slots, this node's open slots, its
+//! current epoch and its last vote. It is written before any message that depends on it is sent.
+//! Nodes in handshake are left out. After loading, a replica has config epoch 0, and the current
+//! epoch is at least the greatest config epoch.
+
+mod format;
+mod saved_nodes;
+
+use std::net::Ipv4Addr;
+use std::sync::Arc;
+
+use hashslot_base::{Addr, Dice, NodeId, Slot, SlotSet};
+use hashslot_store::Role;
+
+use super::epoch::Epochs;
+use super::peers::{Cold, Flags, MYSELF, Open, OpenSlots, Peer, PeerIdx, Peers, SlotTable};
+
+pub use format::Corrupt;
+
+use saved_nodes::Kept;
+
+/// The contents of a node's nodes.conf.
+#[derive(Clone, Debug, Default)]
+pub struct Durable {
+    nodes: Kept,
+    open: Vec<(Slot, Open<NodeId>)>,
+    pub(crate) epochs: Epochs,
+}
+
+/// A node's cluster state at startup.
+#[derive(Default)]
+pub struct Beginning {
+    pub(super) peers: Peers,
+    pub(super) slots: SlotTable,
+    pub(super) open: OpenSlots,
+    pub(super) epochs: Epochs,
+    pub(super) saved: Arc<Durable>,
+}
+
+impl Beginning {
+    /// Loads the state from nodes.conf, or creates a new master with a random id if there is no
+    /// file.
+    pub fn new(saved: Option<Arc<Durable>>, addr: Addr, now_ms: u64, dice: &mut Dice) -> Self {
+        if let Some(saved) = saved {
+            return Beginning::load(saved, now_ms);
+        }
+        // A new node: a random id, and no IP address yet.
+        let addr = Addr { ip: Ipv4Addr::UNSPECIFIED, ..addr };
+        let myself = Peer::new(NodeId::random(dice), addr, Flags::MYSELF.with(Flags::MASTER));
+        Beginning { peers: Peers::new(myself, Cold::new(now_ms)), ..Beginning::default() }
+    }
+
+    /// Restores the state from nodes.conf at `now_ms` of the node's clock (`clusterLoadConfig`).
+    fn load(saved: Arc<Durable>, now_ms: u64) -> Beginning {
+        let mut others = saved.nodes.iter();
+        let me = others.next().expect("a node saves itself first");
+        let mut peers = Peers::new(me.peer(now_ms), me.cold(now_ms));
+        for node in others {
+            peers.add(node.peer(now_ms), node.cold(now_ms));
+        }
+        let mut slots = SlotTable::default();
+        let mut epochs = saved.epochs;
+        for node in saved.nodes.iter() {
+            let index = peers.find(node.id).expect("it was just added");
+            let master = node.master.and_then(|master| peers.find(master));
+            peers.set_master(index, master);
+            for slot in node.slots.iter() {
+                slots.bind(&mut peers, slot, index);
+            }
+            epochs.current = epochs.current.max(peers.cold(index).config_epoch);
+        }
+        let mut open = OpenSlots::default();
+        for &(slot, mark) in &saved.open {
+            let known = |id| peers.find(id).map(|other| (slot, other));
+            match mark {
+                Open::MigratingTo(to) => open.migrating.extend(known(to)),
+                Open::ImportingFrom(from) => open.importing.extend(known(from)),
+            }
+        }
+        Beginning { peers, slots, open, epochs, saved }
+    }
+
+    pub fn part(&self) -> Role {
+        if self.peers.me().is_master() { Role::Master } else { Role::Replica }
+    }
+}
+
+/// One node's entry in nodes.conf or CLUSTER NODES.
+#[derive(Clone, Debug)]
+pub(super) struct Saved {
+    pub id: NodeId,
+    pub addr: Addr,
+    pub flags: Flags,
+    pub hostname: Option<Arc<str>>,
+    /// The shard id, in versions that have one. Written to the file, but not to CLUSTER NODES.
+    pub shard: Option<NodeId>,
+    pub master: Option<NodeId>,
+    /// The node's config epoch, or its master's if it is a replica.
+    pub config_epoch: u64,
+    pub slots: SlotSet,
+    pub ping_sent_ms: u64,
+    pub pong_received_ms: u64,
+    pub linked: bool,
+}
+
+impl Durable {
+    /// Updates the contents from the node's current state.
+    pub(super) fn update(
+        &mut self,
+        peers: &Peers,
+        open: Vec<(Slot, Open<NodeId>)>,
+        epochs: Epochs,
+    ) {
+        self.nodes.update(peers);
+        (self.open, self.epochs) = (open, epochs);
+    }
+}
+
+impl Saved {
+    pub(super) fn of(peers: &Peers, index: PeerIdx) -> Saved {
+        let (peer, cold) = (&peers[index], peers.cold(index));
+        let shard = peers.shard_master(index).unwrap_or(index);
+        Saved {
+            id: peer.id,
+            addr: peer.addr,
+            hostname: cold.seldom().hostname.clone(),
+            shard: cold.seldom().shard,
+            flags: peer.flags.without(Flags::MEET),
+            master: peer.master.map(|master| peers[master].id),
+            config_epoch: peers.cold(shard).config_epoch,
+            slots: cold.slots().clone(),
+            ping_sent_ms: peer.ping_sent_ms,
+            pong_received_ms: peer.pong_received_ms,
+            linked: index == MYSELF || peer.link.is_some(),
+        }
+    }
+
+    /// Restores the peer. Nonzero ping and pong times are reset to the load time.
+    fn peer(&self, now_ms: u64) -> Peer {
+        let anew = |at_ms: u64| if at_ms == 0 { 0 } else { now_ms };
+        let mut peer = Peer::new(self.id, self.addr, self.flags.without(Flags::MIGRATE_TO));
+        peer.ping_sent_ms = anew(self.ping_sent_ms);
+        peer.pong_received_ms = anew(self.pong_received_ms);
+        peer
+    }
+
+    fn cold(&self, now_ms: u64) -> Cold {
+        let mut cold = Cold::new(now_ms);
+        let follows = self.flags.any(Flags::REPLICA) && self.master.is_some();
+        cold.config_epoch = if follows { 0 } else { self.config_epoch };
+        if self.flags.any(Flags::FAIL) {
+            cold.seldom_mut().fail_time_ms = now_ms;
+        }
+        if self.hostname.is_some() || self.shard.is_some() {
+            let seldom = cold.seldom_mut();
+            (seldom.hostname, seldom.shard) = (self.hostname.clone(), self.shard);
+        }
+        cold
+    }
+}

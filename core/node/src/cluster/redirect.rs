@@ -1,0 +1,186 @@
+//! Command routing: MOVED, ASK, CROSSSLOT, TRYAGAIN and CLUSTERDOWN.
+//!
+//! The rule (Redis 7.0, `cluster.c: getNodeByQuery, clusterRedirectClient`), in the order in which
+//! it is checked, for the keys of one command, or of all that EXEC would run:
+//! 1. No keys: any node serves the command.
+//! 2. The first key's slot has no owner: CLUSTERDOWN Hash slot not served.
+//! 3. Another key is in another slot: CROSSSLOT, even if the slot is not mine and the cluster down.
+//! 4. The cluster's state is fail: CLUSTERDOWN, unless reads are allowed then and this is one.
+//!    Shard channels are served then, unless a setting forbids it.
+//! 5. The slot is open: MIGRATE runs here.
+//! 6. The slot is mine and migrating, and a key is missing here: if other keys of the command are
+//!    here, TRYAGAIN; if none is, ASK, to the target node.
+//! 7. The slot is importing, and the client sent ASKING (or the command implies it): here; but a
+//!    multi-key command with a missing key gets TRYAGAIN.
+//! 8. A replica of the owner serves reads of READONLY clients, and shard channel commands. It is
+//!    unaware of open slots: migrated keys read as missing.
+//! 9. The slot is mine: here. Otherwise MOVED, to the owner in my view.
+//!
+//! An expired key counts as missing, and the lookup does not delete it. Shard channels are not
+//! migrated, so in an open slot none of them is missing.
+
+use bytes::Bytes;
+use hashslot_base::{ConnId, Slot, slot_of_key};
+use hashslot_store::{Flags, Reply, Spec};
+
+use super::Member;
+use super::peers::{MYSELF, PeerIdx};
+use crate::io::bus_message::Health;
+use crate::server::{Asked, Asking, BrokenRule, Client, Reads, Server, is_about_shard_channels};
+
+impl Member {
+    /// Checks that this node can serve a command, or all commands queued for EXEC
+    /// (`getNodeByQuery`, rules 1 to 9). The error is the redirect or error reply.
+    pub(super) fn route(
+        &self,
+        command: &Spec,
+        calls: &[Asked<'_>],
+        conn: ConnId,
+        server: &Server,
+    ) -> Result<(), Reply> {
+        let Some(client) = server.client(conn) else { return Ok(()) };
+        let mut keys = calls.iter().flat_map(Asked::keys);
+        let Some(first) = keys.next() else { return Ok(()) };
+        let slot = slot_of_key(first);
+        let mut crosses = || {
+            let other = keys.any(|key| key != first && slot_of_key(key) != slot);
+            other.then(|| Reply::error("CROSSSLOT Keys in request don't hash to the same slot"))
+        };
+        let compares_first = server.profile().slots_are_compared_first;
+        if let Some(error) = compares_first.then(&mut crosses).flatten() {
+            return Err(error);
+        }
+        let Some(owner) = self.slots.owner(slot) else {
+            return Err(Reply::error("CLUSTERDOWN Hash slot not served"));
+        };
+        if let Some(error) = crosses() {
+            return Err(error);
+        }
+        self.judge_health(command, server)?;
+        if self.serves_open_slot((slot, owner), command, calls, conn, server)?
+            || owner == MYSELF
+            || self.serves_reads_of(owner, command, calls, client)
+        {
+            return Ok(());
+        }
+        let asks = server.profile().breaks(BrokenRule::AsksForMoved);
+        let word = if asks { "ASK" } else { "MOVED" };
+        let place = self.place_of(owner, conn, server);
+        Err(Reply::error(format!("{word} {slot} {place}")))
+    }
+
+    /// Checks that a client may stay blocked on a key (`clusterRedirectBlockedClientIfNeeded`): the
+    /// cluster must be up, and the slot owned or being imported by this node, or owned by its
+    /// master for a READONLY read. The error is the reply.
+    pub(super) fn keep_waiting(
+        &self,
+        key: &Bytes,
+        command: &Spec,
+        conn: ConnId,
+        server: &Server,
+    ) -> Result<(), Reply> {
+        if self.state.health == Health::Fail {
+            return Err(Reply::error("CLUSTERDOWN The cluster is down"));
+        }
+        let slot = slot_of_key(key);
+        if self.open.importing.contains_key(&slot) {
+            return Ok(());
+        }
+        let Some(owner) = self.slots.owner(slot) else {
+            return Err(Reply::error("CLUSTERDOWN Hash slot not served"));
+        };
+        let reads = server.client(conn).is_some_and(|it| it.reads() == Reads::FromReplica);
+        let is_masters = reads && !command.is_write() && self.peers.me().master == Some(owner);
+        if owner == MYSELF || is_masters {
+            return Ok(());
+        }
+        Err(Reply::error(format!("MOVED {slot} {}", self.place_of(owner, conn, server))))
+    }
+
+    /// A node's `endpoint:port` for a MOVED or ASK reply.
+    fn place_of(&self, index: PeerIdx, conn: ConnId, server: &Server) -> String {
+        format!("{}:{}", self.endpoint_of(index, conn, server), self.peers[index].addr.port)
+    }
+
+    /// Returns CLUSTERDOWN if the cluster state is fail and the command is not allowed then (rule
+    /// 4).
+    fn judge_health(&self, command: &Spec, server: &Server) -> Result<(), Reply> {
+        if self.state.health == Health::Ok {
+            return Ok(());
+        }
+        let (config, about_channels) = (server.config(), is_about_shard_channels(command));
+        let allowed = match about_channels {
+            true => config.allow_pubsubshard_when_down,
+            false => config.allow_reads_when_down,
+        };
+        if !allowed.is_on() {
+            return Err(Reply::error("CLUSTERDOWN The cluster is down"));
+        }
+        if command.is_write() && !about_channels {
+            let error = "CLUSTERDOWN The cluster is down and only accepts read commands";
+            return Err(Reply::error(error));
+        }
+        Ok(())
+    }
+
+    /// Whether the command runs here because its slot is open (rules 5 to 7). The error is ASK or
+    /// TRYAGAIN.
+    fn serves_open_slot(
+        &self,
+        (slot, owner): (Slot, PeerIdx),
+        command: &Spec,
+        calls: &[Asked<'_>],
+        conn: ConnId,
+        server: &Server,
+    ) -> Result<bool, Reply> {
+        // In versions whose replicas track open slots, these also apply to READONLY clients.
+        let reads = server.client(conn).map(Client::reads);
+        if !self.is_master() && reads != Some(Reads::FromReplica) {
+            return Ok(false);
+        }
+        let is_own = self.peers.shard_master(MYSELF) == Some(owner);
+        let migrating = self.open.migrating.get(&slot).filter(|_| is_own);
+        if migrating.is_none() && !self.open.importing.contains_key(&slot) {
+            return Ok(false);
+        }
+        if command.flags.contains(Flags::MOVES_KEYS) && self.is_master() {
+            return Ok(true);
+        }
+        let calls = if !is_about_shard_channels(command) { calls } else { &[] };
+        let keys: Vec<&Bytes> = calls.iter().flat_map(Asked::keys).collect();
+        let is_here = |key: &&&Bytes| server.keyspace().get(key, server.now()).is_some();
+        let here = keys.iter().filter(is_here).count();
+        let try_again = "TRYAGAIN Multiple keys request during rehashing of slot";
+        if let Some(&to) = migrating {
+            return match (keys.len() - here, here) {
+                (0, _) => Ok(false),
+                (_, 0) => {
+                    let place = self.place_of(to, conn, server);
+                    Err(Reply::error(format!("ASK {slot} {place}")))
+                }
+                (_, _) => Err(Reply::error(try_again)),
+            };
+        }
+        let is_asking = server.client(conn).is_some_and(|client| client.asking() == Asking::Yes);
+        if !is_asking && !command.flags.contains(Flags::ASKING) {
+            return Ok(false);
+        }
+        if here < keys.len() && keys.iter().any(|key| *key != keys[0]) {
+            return Err(Reply::error(try_again));
+        }
+        Ok(true)
+    }
+
+    /// Whether this node serves the command as a replica of the slot's owner (rule 8).
+    fn serves_reads_of(
+        &self,
+        owner: PeerIdx,
+        command: &Spec,
+        calls: &[Asked<'_>],
+        client: &Client,
+    ) -> bool {
+        (client.reads() == Reads::FromReplica || is_about_shard_channels(command))
+            && !calls.iter().any(|call| call.spec.is_write())
+            && self.peers.me().master == Some(owner)
+    }
+}

@@ -1,0 +1,201 @@
+//! CLUSTER SETSLOT: opens, closes or reassigns a slot.
+//!
+//! The problem: a slot must change owners without a time at which two nodes, or none, serve a key.
+//! The idea: first both sides open the slot, then the keys move, and last the new owner is set, on
+//! the target first. Each command changes one node; nothing checks that the others were updated.
+//!
+//! The rule (Redis 7.0, `cluster.c: clusterCommand`), in the order in which it is checked:
+//! 1. The node is a master, and the slot number is valid.
+//! 2. MIGRATING: the slot is mine, the target is known and a master.
+//! 3. IMPORTING: the slot is not mine, the source is known and a master.
+//! 4. STABLE: both marks are cleared.
+//! 5. NODE: the owner is known and a master; I may not give away a slot whose keys I hold. A slot
+//!    without keys stops migrating. A node that gives away its last slot becomes a replica of the
+//!    new owner. A node that gets a slot it was importing bumps its config epoch without consensus,
+//!    so that its claim beats the source's, and broadcasts a PONG at once.
+//!
+//! Valkey (8.1, `cluster_legacy.c: clusterCommandSetSlot`) first propagates the command to the
+//! replicas and waits until all have acknowledged it, for two seconds or the given TIMEOUT. They
+//! apply the same change, so that the migration survives a failover.
+
+use bytes::Bytes;
+use hashslot_base::{ConnId, Slot};
+use hashslot_store::Reply;
+
+use super::Member;
+use super::commands::{MemberRow, Replied, find_node, find_or, parse_slot, spec};
+use super::peers::{MYSELF, PeerIdx};
+use crate::io::fact::{Fact, ImportReason, ReplicaReason};
+use crate::io::notice::Notice;
+use crate::server::{Confirmed, Server, read_timeout};
+
+pub(super) static ROWS: &[MemberRow] = &[MemberRow {
+    spec: spec(
+        "cluster|setslot",
+        -4,
+        "slot IMPORTING node-id|MIGRATING node-id|NODE node-id|STABLE",
+        "Open a slot, close it, or say whose it is.",
+    ),
+    run: set_slot,
+}];
+
+/// A parsed CLUSTER SETSLOT action, with its node argument.
+#[derive(Clone, Copy)]
+enum Change {
+    Migrates(PeerIdx),
+    IsImported(PeerIdx),
+    Closes,
+    Goes(PeerIdx),
+}
+
+/// How long SETSLOT waits for replicas if no TIMEOUT is given.
+const CONFIRMATION_MS: u64 = 2_000;
+
+fn set_slot(member: &mut Member, conn: ConnId, args: &[Bytes], server: &mut Server) -> Replied {
+    if member.peers.me().is_replica() {
+        return Err(Reply::error("ERR Please use SETSLOT only with masters."));
+    }
+    let slot = parse_slot(&args[2])?;
+    if let Some(operation) = member.jobs.operation_on(slot) {
+        return Err(Reply::error(format!("ERR Slot {operation} in progress.")));
+    }
+    let change = member.judge(slot, &args[3..], server)?;
+    if server.profile().replicas_know_open_slots {
+        let until_ms = read_wait(&args[3..], server)?;
+        if server.confirm_first(conn, args, until_ms) == Confirmed::Later {
+            return Ok(Reply::Null);
+        }
+    }
+    member.change_slot(slot, change, server);
+    Ok(Reply::ok())
+}
+
+/// Parses the TIMEOUT option into a deadline for the replicas' acknowledgements, in ms; 0 means
+/// none.
+fn read_wait(words: &[Bytes], server: &Server) -> Result<i64, Reply> {
+    let mut until_ms = (server.now_ms() + CONFIRMATION_MS) as i64;
+    for (place, _) in words.iter().enumerate().filter(|(_, word)| is_timeout(word)) {
+        let text = words.get(place + 1).ok_or(Reply::error("ERR Missing timeout value"))?;
+        until_ms = read_timeout(text, server.now_ms())?;
+    }
+    Ok(until_ms)
+}
+
+fn is_timeout(word: &[u8]) -> bool {
+    word.eq_ignore_ascii_case(b"timeout")
+}
+
+/// Applies a CLUSTER SETSLOT from the replication stream. Other commands and invalid ones are
+/// ignored.
+pub(super) fn obey(member: &mut Member, args: &[Bytes], server: &mut Server) {
+    let [family, command, slot, words @ ..] = args else { return };
+    if !family.eq_ignore_ascii_case(b"cluster") || !command.eq_ignore_ascii_case(b"setslot") {
+        return;
+    }
+    if let Ok(slot) = parse_slot(slot)
+        && let Ok(change) = member.judge(slot, words, server)
+    {
+        member.change_slot(slot, change, server);
+    }
+}
+
+impl Member {
+    /// Parses and validates a SETSLOT action; the error is the reply.
+    fn judge(&self, slot: Slot, words: &[Bytes], server: &Server) -> Result<Change, Reply> {
+        let (owner, may_wait) = (self.slots.owner(slot), server.profile().replicas_know_open_slots);
+        let action = words.first().map(|word| word.to_ascii_lowercase()).unwrap_or_default();
+        let is_whole = |len: usize| words.len() == len || may_wait && words.len() > len;
+        match (action.as_slice(), words.get(1)) {
+            (b"migrating", Some(_)) if is_whole(2) && self.is_master() && owner != Some(MYSELF) => {
+                Err(Reply::error(format!("ERR I'm not the owner of hash slot {slot}")))
+            }
+            (b"migrating", Some(id)) if is_whole(2) => {
+                Ok(Change::Migrates(self.other_side(id, server)?))
+            }
+            (b"importing", Some(_)) if is_whole(2) && owner == Some(MYSELF) => {
+                Err(Reply::error(format!("ERR I'm already the owner of hash slot {slot}")))
+            }
+            (b"importing", Some(id)) if is_whole(2) => {
+                Ok(Change::IsImported(self.other_side(id, server)?))
+            }
+            (b"stable", _) if is_whole(1) => Ok(Change::Closes),
+            (b"node", Some(id)) if is_whole(2) => self.judge_owner(slot, id, server),
+            _ => Err(Reply::error(
+                "ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP",
+            )),
+        }
+    }
+
+    /// Looks up and validates the node argument of MIGRATING or IMPORTING.
+    fn other_side(&self, id: &[u8], server: &Server) -> Result<PeerIdx, Reply> {
+        let index = find_or(self, id, "I don't know about node")?;
+        if index == MYSELF && server.profile().slots_open_to_others_only {
+            return Err(Reply::error("ERR Target node is myself"));
+        }
+        self.unless_replica(index)
+    }
+
+    fn unless_replica(&self, index: PeerIdx) -> Result<PeerIdx, Reply> {
+        if self.peers[index].is_replica() {
+            return Err(Reply::error("ERR Target node is not a master"));
+        }
+        Ok(index)
+    }
+
+    /// Validates SETSLOT NODE (rule 5); the error is the reply.
+    fn judge_owner(&self, slot: Slot, id: &[u8], server: &Server) -> Result<Change, Reply> {
+        let owner = self.unless_replica(find_node(self, id)?)?;
+        let has_keys = server.keyspace().count_in_slot(slot) > 0;
+        if self.slots.owner(slot) == Some(MYSELF) && owner != MYSELF && has_keys {
+            return Err(Reply::error(format!(
+                "ERR Can't assign hashslot {slot} to a different node \
+                 while I still hold keys for this hash slot."
+            )));
+        }
+        Ok(Change::Goes(owner))
+    }
+
+    fn change_slot(&mut self, slot: Slot, change: Change, server: &mut Server) {
+        match change {
+            Change::Migrates(to) => {
+                self.open.migrating.insert(slot, to);
+                server.out().note(Fact::SlotMigrating { slot, to: self.peers[to].id });
+            }
+            Change::IsImported(from) => {
+                self.open.importing.insert(slot, from);
+                let (from, why) = (self.peers[from].id, ImportReason::ByCommand);
+                server.out().note(Fact::SlotImporting { slot, from, why });
+            }
+            Change::Closes => {
+                self.open.importing.remove(&slot);
+                self.open.migrating.remove(&slot);
+                server.out().note(Fact::SlotClosed { slot });
+            }
+            Change::Goes(to) => self.set_owner(slot, to, server),
+        }
+        self.todo.update_state_and_save();
+    }
+
+    /// Applies SETSLOT NODE (rule 5).
+    fn set_owner(&mut self, slot: Slot, owner: PeerIdx, server: &mut Server) {
+        if server.keyspace().count_in_slot(slot) == 0 {
+            self.open.migrating.remove(&slot);
+        }
+        let mine = self.peers.shard_master(MYSELF).unwrap_or(MYSELF);
+        let before = self.slots.owner(slot);
+        let from = before.map(|from| self.peers[from].id);
+        self.slots.bind(&mut self.peers, slot, owner);
+        let scope = server.out().begin(Fact::SlotGiven { slot, from, to: self.peers[owner].id });
+        let gave_last = before == Some(mine) && !self.peers[mine].serves();
+        if gave_last && server.config().allow_replica_migration.is_on() {
+            self.become_replica_of(owner, ReplicaReason::SlotsTaken, server);
+        }
+        if owner == mine && self.open.importing.remove(&slot).is_some() && owner == MYSELF {
+            if self.bump_epoch_alone(server) {
+                server.out().note(Fact::Logged(Notice::EpochForImport { slot }));
+            }
+            self.broadcast_pong(server);
+        }
+        server.out().end(scope);
+    }
+}

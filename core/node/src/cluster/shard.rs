@@ -1,0 +1,183 @@
+//! Shard ids: the identity of a master and its replicas across failovers.
+//!
+//! The problem: a node that sees slots change owner must know whether they went to another shard,
+//! or only from a master to its own replica. The idea: each shard has an id, which its nodes
+//! announce and which outlives its masters.
+//!
+//! The rule (Redis 8.0, `cluster_legacy.c: updateShardId, clusterProcessPingExtensions,
+//! clusterProcessPacket`; Redis 7.0 has no such ids):
+//! 1. A new node has a shard of its own; a replica has that of its master.
+//! 2. The shard id that a master announces applies to its replicas too. The one that a replica
+//!    announces counts only if it matches its master's.
+//! 3. A master that turns out to replicate another node of its shard has lost its slots to that
+//!    node.
+//!
+//! In Valkey (8.1, `clusterUpdateSlotsConfigWith, clusterMoveNodeSlots`) open slots are updated
+//! too: if the other node of the migration fails over, the slot stays open for its successor, and
+//! if the slot goes to another shard it is closed.
+
+use hashslot_base::{NodeId, Slot, SlotSet};
+
+use super::Member;
+use super::peers::{Flags, MYSELF, PeerIdx};
+use crate::io::bus_message::Header;
+use crate::server::Server;
+
+impl Member {
+    /// A node's shard id; `None` if it is unknown or the version has no shard ids.
+    pub(super) fn shard_of(&self, index: PeerIdx) -> Option<NodeId> {
+        self.peers.cold(index).seldom().shard
+    }
+
+    /// Whether two nodes have the same known shard id.
+    pub(super) fn are_one_shard(&self, one: PeerIdx, other: PeerIdx) -> bool {
+        let shard = self.shard_of(one);
+        shard.is_some() && shard == self.shard_of(other)
+    }
+
+    /// Gives this node a new random shard id, in versions that have shard ids.
+    pub(super) fn found_shard(&mut self, server: &mut Server) {
+        if server.profile().shards_have_ids {
+            let id = NodeId::random(server.dice());
+            self.peers.cold_mut(MYSELF).seldom_mut().shard = Some(id);
+        }
+    }
+
+    /// Copies a master's shard id to its replica (rule 1).
+    pub(super) fn join_shard_of(&mut self, replica: PeerIdx, master: PeerIdx) {
+        let shard = self.shard_of(master);
+        if shard.is_some() {
+            self.peers.cold_mut(replica).seldom_mut().shard = shard;
+        }
+    }
+
+    /// Applies the shard id in a sender's header (`updateShardId`, rule 2).
+    pub(super) fn learn_shard(&mut self, sender: PeerIdx, header: &Header) {
+        if header.shard.is_none() || header.shard == self.shard_of(sender) {
+            return;
+        }
+        let followers = match self.peers[sender].master {
+            None => self.peers.replicas_of(sender).collect(),
+            Some(master) if self.shard_of(master) == header.shard => Vec::new(),
+            Some(_) => return,
+        };
+        for index in followers.into_iter().chain([sender]) {
+            self.peers.cold_mut(index).seldom_mut().shard = header.shard;
+        }
+        self.todo.save = true;
+    }
+
+    /// The master named in a sender's header, if it is in the sender's shard (rule 3).
+    pub(super) fn heir_in_shard(&self, sender: PeerIdx, header: &Header) -> Option<PeerIdx> {
+        let heir = self.peers.find(header.master?)?;
+        self.are_one_shard(sender, heir).then_some(heir)
+    }
+
+    /// Whether a header is stale: it shows a master as a replica of its own shard, with a config
+    /// epoch from before its last promotion.
+    pub(super) fn is_old_role(&self, sender: PeerIdx, header: &Header) -> bool {
+        let heir = self.heir_in_shard(sender, header).filter(|_| self.peers[sender].is_master());
+        let epoch = |index| self.peers.cold(index).config_epoch;
+        heir.is_some_and(|heir| epoch(sender).max(epoch(heir)) > header.config_epoch)
+    }
+
+    /// Moves a demoted master's slots to its successor (rule 3). Does nothing if the header is
+    /// older than the master's last claim.
+    pub(super) fn give_slots_to_heir(
+        &mut self,
+        sender: PeerIdx,
+        heir: PeerIdx,
+        header: &Header,
+        server: &mut Server,
+    ) {
+        if self.peers.cold(sender).config_epoch > header.config_epoch {
+            return;
+        }
+        for slot in self.peers.cold(sender).slots().clone().iter() {
+            self.slots.bind(&mut self.peers, slot, heir);
+        }
+        if server.profile().replicas_know_open_slots {
+            for other in self.open.other_sides() {
+                if *other == sender {
+                    *other = heir;
+                }
+            }
+        }
+        self.set_master_role(heir, server);
+        self.peers.cold_mut(heir).config_epoch = header.config_epoch;
+    }
+
+    /// Closes or redirects an open slot after a node has claimed it (Valkey).
+    pub(super) fn follow_taken(&mut self, slot: Slot, taker: PeerIdx) {
+        if !self.are_one_shard(taker, MYSELF) {
+            self.open.migrating.remove(&slot);
+        }
+        let from = self.open.importing.get(&slot).copied();
+        match from.filter(|&from| from != taker) {
+            Some(from) if self.are_one_shard(taker, from) => {
+                self.open.importing.insert(slot, taker);
+            }
+            Some(_) => drop(self.open.importing.remove(&slot)),
+            None => {}
+        }
+    }
+
+    /// Updates the open slots that a sending master does not claim (Valkey). A migrating slot is
+    /// retargeted if the sender has replaced its target. An importing slot that its source has
+    /// given up becomes this node's own.
+    pub(super) fn follow_left(
+        &mut self,
+        sender: PeerIdx,
+        epoch: u64,
+        claimed: &SlotSet,
+        server: &mut Server,
+    ) {
+        let left = |slot: &Slot| !claimed.contains(*slot);
+        let migrating: Vec<_> = self.open.migrating.iter().map(|(slot, to)| (*slot, *to)).collect();
+        for (slot, to) in migrating.into_iter().filter(|(slot, _)| left(slot)) {
+            let is_succeeded =
+                self.peers[to].is_replica() || self.peers.cold(to).config_epoch < epoch;
+            if to != sender && is_succeeded && self.are_one_shard(to, sender) {
+                self.open.migrating.insert(slot, sender);
+            }
+        }
+        let importing = self.open.importing.iter().filter(|(_, from)| **from == sender);
+        let given: Vec<Slot> = importing.map(|(slot, _)| *slot).filter(left).collect();
+        let given = if self.is_master() { given } else { Vec::new() };
+        for slot in given {
+            self.open.importing.remove(&slot);
+            if self.slots.owner(slot) != Some(MYSELF) {
+                self.slots.bind(&mut self.peers, slot, MYSELF);
+                self.bump_epoch_alone(server);
+            }
+        }
+    }
+
+    /// The number of other failed shards with a smaller shard id, which hold their elections first
+    /// (Valkey 8.1, `cluster_legacy.c: clusterGetFailedPrimaryRank`).
+    pub(super) fn shard_rank(&self, server: &Server) -> u64 {
+        if server.profile().shard_delay_ms == 0 {
+            return 0;
+        }
+        let (now_ms, config) = (server.now_ms(), server.config());
+        let valid_ms = config.node_timeout_ms * config.replica_validity_factor;
+        let comes_before = |&&index: &&PeerIdx| {
+            let (peer, cold) = (&self.peers[index], self.peers.cold(index));
+            let failed_ms = now_ms.saturating_sub(cold.seldom().fail_time_ms);
+            peer.is_fail()
+                && peer.is_master()
+                && peer.serves()
+                && self.peers.replicas_of(index).next().is_some()
+                && (valid_ms == 0 || failed_ms <= valid_ms)
+                && self.shard_of(index) < self.shard_of(MYSELF)
+        };
+        self.peers.indices().iter().filter(comes_before).count() as u64
+    }
+
+    /// Whether all replicas of a master report it as failed (Valkey 9, `cluster_legacy.c:
+    /// clusterAllReplicasThinkPrimaryIsFail`).
+    pub(super) fn all_replicas_know_of_failure(&self, master: PeerIdx) -> bool {
+        let mut replicas = self.peers.replicas_of(master);
+        replicas.all(|index| self.peers[index].flags.any(Flags::MASTER_FAILED))
+    }
+}

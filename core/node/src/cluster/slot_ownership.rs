@@ -1,0 +1,353 @@
+//! Slot ownership: the greatest config epoch wins.
+//!
+//! The problem: slots change owners while messages are in flight; all nodes must converge on the
+//! same table without a coordinator. The idea: a claim counts if its config epoch is greater than
+//! that of the owner that I know.
+//!
+//! The rule (Redis 7.0, `cluster.c: clusterUpdateSlotsConfigWith, clusterSendUpdate,
+//! clusterProcessPacket`). For each slot of a master's bitmap that differs from my view of it:
+//! 1. claimed and already its own: it is claimed again.
+//! 2. claimed, and without an owner, or unclaimed by its owner, or its owner's config epoch is
+//!    smaller: it moves to the sender.
+//! 3. not claimed, but bound to the sender: it stays, marked unclaimed.
+//!
+//! A slot that this node is importing keeps its owner whatever a message claims: only the operator
+//! ends the import. A slot that it is migrating moves like any other, and stays marked.
+//!
+//! Afterwards, a node that lost its last slot (or whose master did) becomes a replica of the new
+//! owner; a replica of a replica switches to its master's master; otherwise the keys of the lost
+//! slots are deleted. A node that sees a sender claim slots owned under a greater config epoch
+//! sends it an UPDATE.
+//!
+//! In Valkey, an open slot also follows a failover of the other node of the migration.
+//!
+//! An UPDATE that is about the receiver itself gives it the epoch, and the role of a master if it
+//! is a replica; its slots are discarded.
+
+use hashslot_base::{Slot, SlotSet};
+use hashslot_store::Role;
+
+use super::Member;
+use super::peers::{Flags, MYSELF, PeerIdx};
+use crate::io::bus_message::{Body, Header, Update};
+use crate::io::fact::{Fact, ReplicaReason, UpdateIgnored};
+use crate::io::notice::Notice;
+use crate::server::{BrokenRule, Server};
+
+impl Member {
+    /// Updates the sender's role and master from its header.
+    pub(super) fn learn_role(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
+        let Some(master) = header.master else {
+            return self.set_master_role(sender, server);
+        };
+        let known = self.peers[sender].master;
+        if self.peers[sender].is_replica() && known.is_some_and(|at| self.peers[at].id == master) {
+            return;
+        }
+        if self.peers[sender].is_master() {
+            match self.heir_in_shard(sender, header) {
+                Some(heir) => self.give_slots_to_heir(sender, heir, header, server),
+                None => self.slots.free_all_of(&mut self.peers, sender),
+            }
+            self.peers[sender].set_role(Role::Replica);
+            self.todo.update_state_and_save();
+        }
+        if let Some(index) = self.peers.find(master)
+            && self.peers[sender].master != Some(index)
+        {
+            self.peers.set_master(sender, Some(index));
+            self.join_shard_of(sender, index);
+            let (peer, master) = (self.peers[sender].id, Some(master));
+            server.out().note(Fact::PeerRoleChanged { peer, master });
+            self.todo.save = true;
+        }
+    }
+
+    /// Marks a node as a master (`clusterSetNodeAsMaster`).
+    pub(super) fn set_master_role(&mut self, index: PeerIdx, server: &mut Server) {
+        if self.peers[index].is_master() {
+            return;
+        }
+        if self.peers[index].master.is_some() {
+            self.peers.set_master(index, None);
+            if index != MYSELF {
+                self.peers[index].flags.set(Flags::MIGRATE_TO);
+            }
+        }
+        self.peers[index].set_role(Role::Master);
+        if index == MYSELF {
+            server.set_role(Role::Master);
+        }
+        server.out().note(Fact::PeerRoleChanged { peer: self.peers[index].id, master: None });
+        self.todo.update_state_and_save();
+    }
+
+    /// Processes the slots in a sender's header: applies valid claims, and answers stale ones with
+    /// an UPDATE.
+    pub(super) fn learn_slots(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
+        let Some(shard) = self.peers.shard_master(sender) else { return };
+        if self.peers.serves_just(shard, &header.slots) {
+            return;
+        }
+        if self.peers[sender].is_master() {
+            self.update_slots(sender, header.config_epoch, &header.slots, server);
+            self.peers.serves_just(shard, &header.slots);
+        }
+        self.correct_sender(sender, header, server);
+    }
+
+    /// The slots that a header claims although their owners have greater config epochs, each with
+    /// its owner. Slots that their owner no longer claims are skipped.
+    pub(super) fn outdated_claims(&self, header: &Header) -> impl Iterator<Item = (Slot, PeerIdx)> {
+        header.slots.iter().filter_map(|slot| {
+            let owner = self.slots.owner(slot).filter(|_| !self.slots.unclaimed.contains(slot))?;
+            let is_outdated = self.peers.cold(owner).config_epoch > header.config_epoch;
+            is_outdated.then_some((slot, owner))
+        })
+    }
+
+    /// Sends one UPDATE about the first slot that the sender claims against a greater config epoch.
+    pub(super) fn correct_sender(&mut self, sender: PeerIdx, header: &Header, server: &mut Server) {
+        let wrong = self.outdated_claims(header).find(|&(_, owner)| owner != sender);
+        let Some((_, owner)) = wrong else { return };
+        let (about, to) = (self.peers[owner].id, self.peers[sender].id);
+        let Some(link) = self.peers[sender].link else {
+            // Redis logs that it sends an UPDATE even when there is no link.
+            return server.out().note(Fact::Logged(Notice::UpdateUnsent { to, about }));
+        };
+        if server.profile().breaks(BrokenRule::WithholdsUpdates) {
+            return;
+        }
+        let update = self.update_about(owner);
+        let message = self.message(Body::Update(update), server);
+        let scope = server.out().begin(Fact::UpdateSent { to, about });
+        self.send_message(link, message, server);
+        server.out().end(scope);
+    }
+
+    /// Builds the UPDATE payload for a master, without the slots that it no longer claims.
+    fn update_about(&self, owner: PeerIdx) -> Update {
+        let cold = self.peers.cold(owner);
+        let mut slots = cold.slots().clone();
+        for slot in cold.slots().iter().filter(|&slot| self.slots.unclaimed.contains(slot)) {
+            slots.remove(slot);
+        }
+        Update { id: self.peers[owner].id, config_epoch: cold.config_epoch, slots }
+    }
+
+    /// Handles an UPDATE message, which is about another node or this one.
+    pub(super) fn on_update(&mut self, update: &Update, server: &mut Server) {
+        let about = update.id;
+        let ignored = |why| Fact::UpdateIgnored { about, why };
+        let Some(index) = self.peers.find(about) else {
+            return server.out().note(ignored(UpdateIgnored::UnknownNode));
+        };
+        let known = self.peers.cold(index).config_epoch;
+        if known >= update.config_epoch {
+            let reported = update.config_epoch;
+            return server.out().note(ignored(UpdateIgnored::NotNewer { known, reported }));
+        }
+        if self.peers[index].is_replica() {
+            self.set_master_role(index, server);
+        }
+        self.peers.cold_mut(index).config_epoch = update.config_epoch;
+        server.out().note(Fact::ConfigEpochLearned { peer: about, epoch: update.config_epoch });
+        self.todo.save = true;
+        if index == MYSELF {
+            return server.out().note(ignored(UpdateIgnored::AboutMyself));
+        }
+        self.update_slots(index, update.config_epoch, &update.slots, server);
+    }
+
+    /// Applies a master's slot claims (rules 1 to 3) and their consequences
+    /// (`clusterUpdateSlotsConfigWith`).
+    fn update_slots(
+        &mut self,
+        sender: PeerIdx,
+        epoch: u64,
+        claimed: &SlotSet,
+        server: &mut Server,
+    ) {
+        let mine = self.peers.shard_master(MYSELF);
+        let marks_follow = server.profile().replicas_know_open_slots;
+        let mut taken = Vec::new();
+        for slot in claimed.iter() {
+            match self.slots.owner(slot) {
+                Some(owner) if owner == sender => {
+                    self.slots.unclaimed.remove(slot);
+                }
+                Some(_) | None if self.open.importing.contains_key(&slot) && !marks_follow => {}
+                owner if self.gives_way(slot, owner, epoch, server) => {
+                    taken.push(Taken { slot, from: owner });
+                    if marks_follow {
+                        self.follow_taken(slot, sender);
+                    }
+                }
+                Some(_) | None => {}
+            }
+        }
+        let moved = match taken.len() == usize::from(claimed.len()) {
+            true => claimed.clone(),
+            false => taken.iter().map(|taken| taken.slot).collect(),
+        };
+        self.slots.bind_all(&mut self.peers, &moved, sender);
+        let given_up = self.peers.cold(sender).slots().without(claimed);
+        self.slots.unclaimed = self.slots.unclaimed.without(&moved).with(&given_up);
+        if marks_follow {
+            self.follow_left(sender, epoch, claimed, server);
+        }
+        self.note_moved_slots(sender, epoch, &taken, server);
+        self.follow_slots(sender, mine, claimed, &taken, server);
+    }
+
+    /// Whether a claim with config epoch `epoch` takes the slot from its current owner (rule 2).
+    fn gives_way(&self, slot: Slot, owner: Option<PeerIdx>, epoch: u64, server: &Server) -> bool {
+        let Some(owner) = owner else { return true };
+        if owner == MYSELF && server.profile().breaks(BrokenRule::NeverYields) {
+            return false;
+        }
+        self.slots.unclaimed.contains(slot) || self.peers.cold(owner).config_epoch < epoch
+    }
+
+    /// Emits one `SlotsMoved` per previous owner, with the number of slots and the first of them.
+    fn note_moved_slots(&mut self, to: PeerIdx, epoch: u64, taken: &[Taken], server: &mut Server) {
+        let mut sums: Vec<(Taken, u16)> = Vec::new();
+        for &taken in taken {
+            match sums.iter_mut().find(|(first, _)| first.from == taken.from) {
+                Some((_, count)) => *count += 1,
+                None => sums.push((taken, 1)),
+            }
+        }
+        for (Taken { slot: first, from }, count) in sums {
+            let from = from.map(|owner| self.peers[owner].id);
+            let to = self.peers[to].id;
+            server.out().note(Fact::SlotsMoved { from, to, count, first, epoch });
+        }
+        if !taken.is_empty() {
+            self.todo.update_state_and_save();
+        }
+    }
+
+    /// Reacts to slots that changed owner: becomes a replica of the new owner or of its master's
+    /// master, or deletes the lost slots' keys.
+    fn follow_slots(
+        &mut self,
+        sender: PeerIdx,
+        mine: Option<PeerIdx>,
+        claimed: &SlotSet,
+        taken: &[Taken],
+        server: &mut Server,
+    ) {
+        let taken_from = |owner| taken.iter().filter(move |taken| taken.from == Some(owner));
+        let taken_from_mine = mine.map_or(0, |mine| taken_from(mine).count());
+        let none_left = mine.is_some_and(|mine| !self.peers[mine].serves());
+        let follows = server.config().allow_replica_migration.is_on()
+            || usize::from(claimed.len()) == taken_from_mine;
+        if taken_from_mine > 0 && none_left && follows {
+            self.become_replica_of(sender, ReplicaReason::SlotsTaken, server);
+        } else if let Some(grandmaster) = self.grandmaster() {
+            self.become_replica_of(grandmaster, ReplicaReason::SubReplica, server);
+        } else {
+            // Only this node's own slots: a replica leaves the keys of its master's slots to the
+            // master.
+            let lost = taken_from(MYSELF).map(|taken| taken.slot);
+            let has_keys = |slot: &Slot| server.keyspace().count_in_slot(*slot) > 0;
+            let lost: Vec<Slot> = lost.filter(has_keys).collect();
+            server.drop_slots(&lost);
+        }
+    }
+
+    /// The master of this node's master, unless that is this node itself.
+    fn grandmaster(&self) -> Option<PeerIdx> {
+        let master = self.peers.me().master?;
+        let grandmaster = self.peers[master].master?;
+        (grandmaster != MYSELF).then_some(grandmaster)
+    }
+}
+
+/// A slot that changed owner, and its previous owner.
+#[derive(Clone, Copy)]
+struct Taken {
+    slot: Slot,
+    from: Option<PeerIdx>,
+}
+
+#[cfg(test)]
+mod tests {
+    use hashslot_base::{Addr, Dice, NodeId};
+
+    use super::*;
+    use crate::cluster::test_support;
+
+    /// A node that knows two masters. The first claimed slots 0 and 5 at epoch 5, then stopped
+    /// claiming slot 5.
+    struct Scene {
+        member: Member,
+        server: Server,
+        one: PeerIdx,
+        other: PeerIdx,
+    }
+
+    impl Scene {
+        fn new() -> Scene {
+            let (mut member, server) = test_support::member(7000, None);
+            let mut dice = Dice::new(1, "others", 0);
+            let [one, other] = [7001, 7002].map(|port| {
+                let id = NodeId::random(&mut dice);
+                member.add_peer(id, Addr::loopback(port), Flags::MASTER, &server)
+            });
+            member.peers.cold_mut(one).config_epoch = 5;
+            let mut scene = Scene { member, server, one, other };
+            scene.claims(one, 5, &[0, 5]);
+            scene.claims(one, 5, &[0]);
+            assert_eq!(scene.owner(), Some(one));
+            scene
+        }
+
+        fn claims(&mut self, sender: PeerIdx, epoch: u64, slots: &[usize]) {
+            let all: Vec<Slot> = Slot::all().collect();
+            let claimed: SlotSet = slots.iter().map(|&slot| all[slot]).collect();
+            self.member.update_slots(sender, epoch, &claimed, &mut self.server);
+        }
+
+        fn owner(&self) -> Option<PeerIdx> {
+            Slot::all().nth(5).and_then(|slot| self.member.slots.owner(slot))
+        }
+    }
+
+    #[test]
+    fn a_claim_that_is_believed_takes_the_mark_away() {
+        let mut scene = Scene::new();
+        scene.claims(scene.other, 5, &[5]);
+        assert_eq!(scene.owner(), Some(scene.other));
+        scene.member.peers.cold_mut(scene.other).config_epoch = 5;
+        scene.claims(scene.one, 5, &[0, 5]);
+        assert_eq!(scene.owner(), Some(scene.other), "its epoch is not greater");
+    }
+
+    #[test]
+    fn a_slot_that_a_person_gives_keeps_the_mark() {
+        let mut scene = Scene::new();
+        let slot = Slot::all().nth(5).unwrap();
+        scene.member.peers.cold_mut(MYSELF).config_epoch = 50;
+        scene.member.slots.bind(&mut scene.member.peers, slot, MYSELF);
+        scene.claims(scene.other, 7, &[5]);
+        assert_eq!(scene.owner(), Some(scene.other));
+    }
+
+    /// A node known only by its id reports that it is a replica.
+    #[test]
+    fn a_node_without_a_role_stays_without_one_when_it_names_its_master() {
+        let Scene { mut member, mut server, one, other } = Scene::new();
+        member.peers[other].flags = Flags::NONE;
+        let master = Some(member.peers[one].id);
+        let header = Header {
+            master,
+            flags: Flags::REPLICA,
+            ..Header::new(member.peers[other].id, Addr::loopback(7002))
+        };
+        member.learn_role(other, &header, &mut server);
+        let known = &member.peers[other];
+        assert_eq!((known.flags, known.master), (Flags::NONE, Some(one)));
+    }
+}

@@ -1,0 +1,141 @@
+//! Messages on a replication link.
+//!
+//! The rule (Redis 7.0, `replication.c`): the replica connects to the master's client port, sends
+//! PING, its listening port and its capabilities, and requests the missing part of the replication
+//! stream with PSYNC. It receives either that part or a full snapshot, and then the stream of
+//! commands; it acknowledges its offset every second. Offsets count the RESP bytes of the commands.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use hashslot_base::{Digest, NodeId};
+use hashslot_store::Keyspace;
+
+/// A replication id: 160 random bits that identify one history of writes.
+pub type ReplId = NodeId;
+
+/// The user and password with which a replica authenticates to its master.
+#[derive(Clone, Debug)]
+pub struct Credentials {
+    pub user: String,
+    pub password: String,
+}
+
+/// One command of the replication stream.
+#[derive(Clone, Debug)]
+pub struct Entry {
+    pub args: Arc<[Bytes]>,
+    /// The replication offset after this command.
+    pub end: u64,
+}
+
+/// A message between a master and its replica.
+#[derive(Clone, Debug)]
+pub enum Part {
+    /// The replica's PING, which opens the handshake.
+    Ping,
+    /// The master's reply to PING.
+    Pong,
+    /// AUTH, with `masterauth`.
+    Auth(Box<Credentials>),
+    /// The master's authentication or authorization error.
+    Denied,
+    /// NOMASTERLINK: the master is itself a replica and is not connected to its own master.
+    NoStream,
+    /// REPLCONF listening-port: the replica's client port.
+    Port { port: u16 },
+    /// REPLCONF capa: the replica's capabilities.
+    Capa,
+    /// The master's OK reply to a handshake command.
+    Ok,
+    /// A keepalive newline for a replica that is waiting for its snapshot.
+    Newline,
+    /// PSYNC with a replication id and the offset of the next byte wanted; `None` requests a full
+    /// resync.
+    Psync { want: Option<(ReplId, u64)> },
+    /// PSYNC with FAILOVER: the receiver must first become the master.
+    Swap { replid: ReplId, offset: u64 },
+    /// FULLRESYNC: a snapshot follows once the master has created one.
+    FullResync { replid: ReplId, offset: u64 },
+    /// The snapshot of a full resync: the keyspace at `offset`.
+    Snapshot { offset: u64, keyspace: Box<Keyspace> },
+    /// CONTINUE: the partial resync is accepted, and the stream continues under `replid`.
+    Continue { replid: ReplId },
+    /// The next commands of the replication stream; never empty.
+    Commands(Vec<Entry>),
+    /// REPLCONF ACK: the replica has processed the stream up to `offset`.
+    Ack { offset: u64 },
+}
+
+impl Part {
+    /// The name of the Redis command for a message that a replica sends; `None` for the master's
+    /// messages.
+    pub const fn command(&self) -> Option<&'static str> {
+        match self {
+            Part::Ping => Some("ping"),
+            Part::Auth(_) => Some("auth"),
+            Part::Port { .. } | Part::Capa | Part::Ack { .. } => Some("replconf"),
+            Part::Psync { .. } | Part::Swap { .. } => Some("psync"),
+            _ => None,
+        }
+    }
+
+    /// A short lower-case name of the message type. Part of the run digest.
+    pub const fn name(&self) -> &'static str {
+        match self {
+            Part::Ping => "ping",
+            Part::Pong => "pong",
+            Part::Auth(_) => "auth",
+            Part::Denied => "denied",
+            Part::NoStream => "nostream",
+            Part::Port { .. } => "port",
+            Part::Capa => "capa",
+            Part::Ok => "ok",
+            Part::Newline => "newline",
+            Part::Psync { .. } | Part::Swap { .. } => "psync",
+            Part::FullResync { .. } => "fullresync",
+            Part::Snapshot { .. } => "snapshot",
+            Part::Continue { .. } => "continue",
+            Part::Commands(_) => "command",
+            Part::Ack { .. } => "ack",
+        }
+    }
+
+    /// Adds the message to the run digest.
+    pub fn digest(&self, digest: &mut Digest) {
+        digest.bytes(self.name().as_bytes());
+        match self {
+            Part::Ping
+            | Part::Pong
+            | Part::Denied
+            | Part::NoStream
+            | Part::Capa
+            | Part::Ok
+            | Part::Newline => {}
+            Part::Auth(credentials) => {
+                digest.bytes(credentials.user.as_bytes());
+                digest.bytes(credentials.password.as_bytes());
+            }
+            Part::Port { port } => digest.word(u64::from(*port)),
+            Part::Psync { want: None } => digest.word(0),
+            Part::Psync { want: Some((id, offset)) }
+            | Part::Swap { replid: id, offset }
+            | Part::FullResync { replid: id, offset } => {
+                digest.bytes(id.as_bytes());
+                digest.word(*offset);
+            }
+            Part::Continue { replid } => digest.bytes(replid.as_bytes()),
+            Part::Snapshot { offset, keyspace } => {
+                digest.word(*offset);
+                digest.word(keyspace.len() as u64);
+            }
+            Part::Commands(entries) => {
+                for entry in entries {
+                    digest.word(entry.end);
+                    entry.args.iter().for_each(|arg| digest.bytes(arg));
+                }
+            }
+            Part::Ack { offset } => digest.word(*offset),
+        }
+    }
+}

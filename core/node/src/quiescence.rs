@@ -1,0 +1,70 @@
+//! The node's interface for fast-forward, during which the world exchanges its heartbeats.
+
+use std::sync::Arc;
+
+use hashslot_base::{Dice, Time};
+
+use crate::cluster::Member;
+use crate::server::Server;
+use crate::{Effects, Exchanged, Header, Kind, Node, PeerIdx, Round, Shared};
+
+const CALM: &str = "only a node of a cluster is calm";
+
+impl Node {
+    /// Whether this is a cluster node with no suspected failure and nothing in progress or pending,
+    /// so that it can be fast-forwarded.
+    pub fn is_calm(&self) -> bool {
+        let is_calm = |member: &Member| member.is_calm(&self.server);
+        self.server.is_calm() && self.member.as_ref().is_some_and(is_calm)
+    }
+
+    /// The cluster state and the server, mutably. Panics outside cluster mode.
+    pub fn halves(&mut self) -> (&mut Member, &mut Server) {
+        (self.member.as_mut().expect(CALM), &mut self.server)
+    }
+
+    /// The cluster state. Panics outside cluster mode.
+    pub fn member(&self) -> &Member {
+        self.member.as_ref().expect(CALM)
+    }
+
+    /// The peer table indices of all known nodes, this node first. Panics outside cluster mode.
+    pub fn known(&self) -> &[PeerIdx] {
+        self.member().known()
+    }
+
+    /// Runs `serverCron` without `clusterCron` during fast-forward, and returns the heartbeat work
+    /// for the caller to perform.
+    pub fn keep_house(&mut self, now: Time, out: &mut Effects) -> Round {
+        self.act(now, out, |node| {
+            node.server.tick();
+            node.before_sleep();
+        });
+        let (member, server) = self.halves();
+        member.round(server)
+    }
+
+    /// The current header of this node's bus messages. Panics outside cluster mode.
+    pub fn shown_header(&mut self) -> Arc<Header> {
+        let (member, server) = self.halves();
+        member.shared_header(server)
+    }
+
+    /// Builds the complete PING, PONG or MEET that the node would send now.
+    pub fn write_heartbeat(&mut self, kind: Kind) -> Shared {
+        let (member, server) = self.halves();
+        member.heartbeat(kind, server)
+    }
+
+    /// The node's RNG, for sampling on its behalf during fast-forward.
+    pub fn dice_mut(&mut self) -> &mut Dice {
+        self.server.dice()
+    }
+
+    /// Ends a fast-forward: advances the clock to `now` and counts the heartbeats exchanged
+    /// meanwhile.
+    pub fn resume(&mut self, now: Time, exchanged: &Exchanged) {
+        self.server.set_now(self.server.now().max(now));
+        self.halves().0.count(exchanged);
+    }
+}

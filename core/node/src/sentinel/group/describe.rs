@@ -1,0 +1,162 @@
+//! Descriptions of a group's instances, for replies, events and views.
+//!
+//! The rule (Redis 7.0, `sentinel.c: addReplySentinelRedisInstance, sentinelInfoCommand,
+//! sentinelEvent`): a master is named as configured, a replica by its address, and a Sentinel by
+//! its id. How we differ: lists are in discovery order, where Redis uses hash table order.
+
+use hashslot_base::{Addr, ConnId};
+use hashslot_store::Reply;
+
+use super::{Group, MASTER};
+use crate::io::alert::{Alert, Signal};
+use crate::sentinel::context::Turn;
+use crate::sentinel::instance::{Fields, Instance, Kind};
+
+/// A Sentinel's view of one instance. Times are in milliseconds of the Sentinel's clock.
+#[derive(Clone, Copy, Debug)]
+pub struct Sighting {
+    pub addr: Addr,
+    pub kind: Kind,
+    /// The address of the master of the instance's group.
+    pub master: Addr,
+    pub config_epoch: u64,
+    pub down: Down,
+    pub offset: u64,
+    pub heard_ms: u64,
+    pub ping_sent_ms: Option<u64>,
+    pub is_connected: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Down {
+    No,
+    Subjectively,
+    Objectively,
+}
+
+impl Group {
+    pub fn sightings(&self) -> impl Iterator<Item = Sighting> {
+        self.instances.iter().map(|instance| Sighting {
+            addr: instance.addr(),
+            kind: instance.kind(),
+            master: self.master().addr(),
+            config_epoch: self.config_epoch,
+            down: self.down(instance),
+            offset: instance.report().offset,
+            heard_ms: instance.health().good_reply_ms(),
+            ping_sent_ms: instance.health().waits_since_ms(),
+            is_connected: instance.is_connected(),
+        })
+    }
+
+    /// The group's `masterN` line in INFO.
+    pub fn summary(&self, client: ConnId, turn: &mut Turn) -> String {
+        let status = match self.down(self.master()) {
+            Down::No => "ok",
+            Down::Subjectively => "sdown",
+            Down::Objectively => "odown",
+        };
+        format!(
+            "name={},status={status},address={}:{},slaves={},sentinels={}",
+            self.name,
+            turn.server().ip_for(client, self.master().addr()),
+            self.master().addr().port,
+            self.all(Kind::Replica).len(),
+            self.all(Kind::Sentinel).len() + 1
+        )
+    }
+
+    pub fn describe_master(&self, client: ConnId, turn: &mut Turn) -> Reply {
+        self.describe(MASTER, client, turn)
+    }
+
+    pub fn describe_all(&self, kind: Kind, client: ConnId, turn: &mut Turn) -> Reply {
+        Reply::Array(self.places(kind).map(|at| self.describe(at, client, turn)).collect())
+    }
+
+    /// Builds an event whose message names the instance at index `at` and its master, as
+    /// `sentinelEvent` does.
+    pub(super) fn alert(&self, signal: Signal, at: usize) -> Alert {
+        let named = |instance: &Instance| {
+            let Addr { ip, port, .. } = instance.addr();
+            format!("{} {ip} {port}", self.name_of(instance, &ip.to_string()))
+        };
+        let instance = &self.instances[at];
+        let alert = Alert::new(signal, Some(instance.addr()), instance.kind().name());
+        let alert = alert.saying(named(instance));
+        if at == MASTER { alert } else { alert.saying("@").saying(named(self.master())) }
+    }
+
+    fn describe(&self, at: usize, client: ConnId, turn: &mut Turn) -> Reply {
+        let (instance, mut fields) = (&self.instances[at], Fields::default());
+        let ip = turn.server().ip_for(client, instance.addr());
+        fields.add("name", self.name_of(instance, &ip));
+        fields.add("ip", ip);
+        fields.add("port", instance.addr().port);
+        fields.add("runid", instance.id().unwrap_or_default());
+        fields.add("flags", self.flags(at));
+        instance.show_link(&mut fields);
+        if let Some(failover) = self.failover.filter(|_| at == MASTER) {
+            fields.add("failover-state", failover.stage_name());
+        }
+        instance.show_health(&mut fields, turn);
+        if let Some(since_ms) = self.quorum.reached_ms().filter(|_| at == MASTER) {
+            fields.add("o-down-time", turn.age_ms(since_ms));
+        }
+        fields.add("down-after-milliseconds", self.settings.down_after_ms);
+        instance.show_report(&mut fields, client, turn);
+        match instance.kind() {
+            Kind::Master => {
+                fields.add("config-epoch", self.config_epoch);
+                fields.add("num-slaves", self.all(Kind::Replica).len());
+                fields.add("num-other-sentinels", self.all(Kind::Sentinel).len());
+                fields.add("quorum", self.settings.quorum);
+                fields.add("failover-timeout", self.settings.failover_timeout_ms);
+                fields.add("parallel-syncs", self.settings.parallel_syncs);
+            }
+            Kind::Replica => {}
+            Kind::Sentinel => {
+                let vote = self.quorum.vote_of(instance.addr());
+                fields.add("voted-leader", vote.leader.as_deref().unwrap_or("?"));
+                fields.add("voted-leader-epoch", vote.epoch);
+            }
+        }
+        fields.into_reply()
+    }
+
+    fn flags(&self, at: usize) -> String {
+        let instance = &self.instances[at];
+        let failover = self.failover.filter(|_| at == MASTER);
+        let flags = [
+            instance.is_down().then_some("s_down"),
+            (self.down(instance) == Down::Objectively).then_some("o_down"),
+            Some(instance.kind().name()),
+            (!instance.is_connected()).then_some("disconnected"),
+            self.quorum.includes(instance.addr()).then_some("master_down"),
+            failover.map(|_| "failover_in_progress"),
+            (self.chosen() == Some(at)).then_some("promoted"),
+            self.reconf.flag(at),
+            failover.filter(|failover| failover.is_forced()).map(|_| "force_failover"),
+            instance.health().has_killed_script().then_some("script_kill_sent"),
+        ];
+        flags.into_iter().flatten().collect::<Vec<_>>().join(",")
+    }
+
+    fn name_of(&self, instance: &Instance, ip: &str) -> String {
+        match instance.kind() {
+            Kind::Master => self.name.clone(),
+            Kind::Replica => format!("{ip}:{}", instance.addr().port),
+            Kind::Sentinel => instance.id().unwrap_or_default().to_owned(),
+        }
+    }
+
+    fn down(&self, instance: &Instance) -> Down {
+        match instance.is_down() {
+            true if instance.kind() == Kind::Master && self.quorum.is_reached() => {
+                Down::Objectively
+            }
+            true => Down::Subjectively,
+            false => Down::No,
+        }
+    }
+}

@@ -1,0 +1,117 @@
+//! A group: one monitored master, its replicas, and the other Sentinels that monitor it.
+//!
+//! | file | concern |
+//! |---|---|
+//! | `round` | what is done at each tick, and in which order |
+//! | `members`, `hello` | who belongs to the group, and who is its master |
+//! | `roles` | servers that report another role than they should have |
+//! | `quorum` | ODOWN: enough Sentinels think that the master is down |
+//! | `election` | which Sentinel leads a failover |
+//! | `choice`, `failover`, `reconf` | the leader promotes a replica, and the others follow it |
+//! | `describe` | what clients and views see |
+
+mod describe;
+mod election;
+mod failover;
+mod hello;
+mod membership;
+mod quorum;
+mod reconf;
+mod roles;
+mod select_replica;
+mod timer;
+
+use hashslot_base::Addr;
+
+use super::context::Turn;
+use super::instance::{Heard, Instance, Kind};
+use super::settings::Settings;
+use crate::io::Input;
+use election::Election;
+use failover::Failover;
+use quorum::Quorum;
+use reconf::Reconf;
+
+pub use describe::{Down, Sighting};
+pub(super) use hello::Hello;
+
+/// The index of the master in `instances`.
+const MASTER: usize = 0;
+
+#[derive(Clone, Debug)]
+pub(super) struct Group {
+    name: String,
+    settings: Settings,
+    /// The master, then the replicas, then the other Sentinels.
+    instances: Vec<Instance>,
+    /// The epoch of the failover that promoted this master.
+    config_epoch: u64,
+    quorum: Quorum,
+    election: Election,
+    /// The failover that this Sentinel leads, or seeks election for.
+    failover: Option<Failover>,
+    reconf: Reconf,
+}
+
+impl Group {
+    pub fn new(name: String, master: Addr, settings: Settings, now_ms: u64) -> Group {
+        Group {
+            name,
+            settings,
+            instances: vec![Instance::new(Kind::Master, master, now_ms)],
+            config_epoch: 0,
+            quorum: Quorum::default(),
+            election: Election::default(),
+            failover: None,
+            reconf: Reconf::default(),
+        }
+    }
+
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    pub fn master(&self) -> &Instance {
+        &self.instances[MASTER]
+    }
+
+    /// Handles a connection input if it belongs to one of this group's instances. Returns the
+    /// hellos received from other Sentinels, which may be about any group.
+    pub fn on_link(&mut self, input: &Input, turn: &mut Turn) -> Vec<Hello> {
+        let mut instances = self.instances.iter_mut().enumerate();
+        let found = instances.find_map(|(at, instance)| Some((at, instance.on_link(input, turn)?)));
+        let (at, all) = found.unwrap_or_default();
+        let mut hellos = Vec::new();
+        for heard in all {
+            match heard {
+                Heard::Info(info) => self.on_info(at, &info, turn),
+                Heard::Opinion(parts) => self.on_opinion(at, &parts, turn),
+                Heard::Hello(text) if text.contains(&turn.id()) => {}
+                Heard::Hello(text) => hellos.extend(Hello::parse(&text)),
+            }
+        }
+        hellos
+    }
+
+    /// The index range of all instances of a kind.
+    fn places(&self, kind: Kind) -> std::ops::Range<usize> {
+        let first = self.instances.partition_point(|instance| instance.kind() < kind);
+        first..self.instances.partition_point(|instance| instance.kind() <= kind)
+    }
+
+    fn all(&self, kind: Kind) -> &[Instance] {
+        &self.instances[self.places(kind)]
+    }
+
+    fn find(&self, kind: Kind, addr: Addr) -> Option<usize> {
+        self.places(kind).find(|&at| self.instances[at].addr() == addr)
+    }
+
+    /// Adds an instance and returns its index. The indices of the master and the replicas do not
+    /// change.
+    fn add(&mut self, instance: Instance) -> usize {
+        let at = self.places(instance.kind()).end;
+        self.instances.insert(at, instance);
+        at
+    }
+}

@@ -1,0 +1,42 @@
+//! Selection of the replica to promote.
+//!
+//! The rule (Redis 7.0, `sentinel.c: sentinelSelectSlave`). A replica is eligible if:
+//! 1. it is connected, not SDOWN, and has answered a ping in the last five seconds;
+//! 2. its `replica-priority` is not 0;
+//! 3. its INFO is at most five seconds old, or 30 while the master is not SDOWN;
+//! 4. it lost its master at most ten times `down-after-milliseconds` before the master was SDOWN.
+//!
+//! The lowest priority wins, then the greatest offset, then the smallest run id.
+
+use std::cmp::Reverse;
+
+use super::Group;
+use crate::sentinel::context::Turn;
+use crate::sentinel::instance::{INFO_MS, Instance, Kind, PING_MS};
+
+const FRESH_MS: u64 = 5 * PING_MS;
+
+impl Group {
+    /// The index of the best replica to promote (`sentinelSelectSlave`); `None` if none is
+    /// eligible.
+    pub(super) fn best_replica(&self, turn: &Turn) -> Option<usize> {
+        let fit = self.places(Kind::Replica).filter(|&at| self.is_fit(&self.instances[at], turn));
+        fit.min_by_key(|&at| {
+            let replica = &self.instances[at];
+            (replica.report().priority, Reverse(replica.report().offset), replica.id())
+        })
+    }
+
+    fn is_fit(&self, replica: &Instance, turn: &Turn) -> bool {
+        let down_ms = self.master().health().down_since_ms().map(|ms| turn.age_ms(ms));
+        let info_ms_max = if down_ms.is_some() { FRESH_MS } else { 3 * INFO_MS };
+        let alone_ms = u64::try_from(replica.report().link_down_ms).unwrap_or(0);
+        let missed_ms = alone_ms.saturating_sub(down_ms.unwrap_or(0));
+        replica.is_connected()
+            && !replica.is_down()
+            && turn.age_ms(replica.health().good_reply_ms()) <= FRESH_MS
+            && replica.report().priority != 0
+            && !turn.is_older(replica.reported_ms(), info_ms_max)
+            && missed_ms <= self.settings.down_after_ms.saturating_mul(10)
+    }
+}

@@ -1,0 +1,115 @@
+//! Redis Sentinel: a server without keys that monitors masters and fails them over.
+//!
+//! The problem: standalone servers do not monitor each other, so no replica takes over by itself.
+//! The idea: separate processes do it, as ordinary clients. They poll with PING and INFO, discover
+//! each other through a Pub/Sub channel on the servers, and elect a leader, which sends REPLICAOF.
+//!
+//! | file | concern |
+//! |---|---|
+//! | `group` | one master with its replicas and the other Sentinels: all decisions |
+//! | `instance` | one of these: its connections, its pings, what it has reported |
+//! | `settings` | what SENTINEL SET changes |
+//! | `tilt` | a Sentinel that cannot trust its clock |
+//! | `myself` | its id and epoch, and how it tells what it notices |
+//! | `commands`, `mode` | what clients may ask |
+
+mod commands;
+mod context;
+mod group;
+mod instance;
+mod mode;
+mod settings;
+mod tilt;
+
+use hashslot_base::NodeId;
+
+use crate::io::Input;
+use crate::io::alert::{Alert, Signal};
+use crate::io::fact::Fact;
+use crate::io::notice::Notice;
+use crate::server::Server;
+use context::{Myself, Turn};
+use group::{Group, Hello};
+
+pub use commands::specs;
+pub use group::{Down, Sighting};
+pub use instance::Kind;
+pub use tilt::draw_period;
+
+/// The state of a server in Sentinel mode (`sentinelState`).
+#[derive(Clone, Debug)]
+pub struct Sentinel {
+    myself: Myself,
+    groups: Vec<Group>,
+}
+
+impl Sentinel {
+    /// Creates a Sentinel with a random id that monitors no master.
+    pub fn new(server: &mut Server) -> Sentinel {
+        let id = NodeId::random(server.dice());
+        Sentinel { myself: Myself::new(id, 0, server.now_ms()), groups: Vec::new() }
+    }
+
+    /// Returns the Sentinel as it would be after a restart at `now_ms` from its configuration file.
+    pub fn restarted(&self, now_ms: u64) -> Sentinel {
+        Sentinel {
+            myself: Myself::new(self.id(), self.epoch(), now_ms),
+            groups: self.groups.iter().map(|group| group.restarted(now_ms)).collect(),
+        }
+    }
+
+    pub fn id(&self) -> NodeId {
+        self.myself.id()
+    }
+
+    pub fn epoch(&self) -> u64 {
+        self.myself.epoch()
+    }
+
+    /// This Sentinel's view of every monitored server and other Sentinel, one per address.
+    pub fn sightings(&self) -> Vec<Sighting> {
+        let mut all: Vec<Sighting> = Vec::new();
+        for sighting in self.groups.iter().flat_map(Group::sightings) {
+            if all.iter().all(|known| known.addr != sighting.addr) {
+                all.push(sighting);
+            }
+        }
+        all
+    }
+
+    /// Handles one input. Inputs on client connections are passed to the server.
+    pub fn handle(&mut self, server: &mut Server, input: Input) {
+        match input {
+            Input::Started => self.announce(server),
+            Input::Tick => self.on_tick(server),
+            _ if input.conn().is_some_and(|conn| conn.is_accepted()) => server.handle(self, input),
+            _ => self.on_link(server, &input),
+        }
+    }
+
+    fn announce(&mut self, server: &mut Server) {
+        server.out().note(Fact::Logged(Notice::StartedSentinel));
+        let turn = &mut Turn::new(&mut self.myself, server);
+        turn.tell(Alert::new(Signal::Started, None, format!("Sentinel ID is {}", turn.id())));
+        self.groups.iter().for_each(|group| group.announce(turn));
+    }
+
+    fn on_tick(&mut self, server: &mut Server) {
+        server.tick();
+        let turn = &mut Turn::new(&mut self.myself, server);
+        turn.check_clock();
+        self.groups.iter_mut().for_each(|group| group.on_tick(turn));
+    }
+
+    fn on_link(&mut self, server: &mut Server, input: &Input) {
+        let turn = &mut Turn::new(&mut self.myself, server);
+        let hellos: Vec<Hello> =
+            self.groups.iter_mut().flat_map(|group| group.on_link(input, turn)).collect();
+        hellos.iter().for_each(|hello| self.on_hello(server, hello));
+    }
+
+    fn on_hello(&mut self, server: &mut Server, hello: &Hello) {
+        let turn = &mut Turn::new(&mut self.myself, server);
+        self.groups.iter_mut().for_each(|group| group.on_hello(hello, turn));
+    }
+}

@@ -1,0 +1,87 @@
+//! The settings of a Sentinel for one master.
+//!
+//! The rule (Redis 7.0, `sentinel.c: sentinelSetCommand`): numbers must be above 0, and the paths
+//! of scripts cannot be changed while the Sentinel runs. How we differ: `rename-command` and
+//! `master-reboot-down-after-period` are refused.
+
+use hashslot_store::{Reply, parse_integer};
+
+#[derive(Clone, Debug)]
+pub(super) struct Settings {
+    /// How many Sentinels must see the master as down.
+    pub quorum: u64,
+    pub down_after_ms: u64,
+    pub failover_timeout_ms: u64,
+    /// How many replicas are reconfigured to a new master at a time.
+    pub parallel_syncs: u64,
+    /// The `auth-user` for the monitored servers; empty if unset, like the password.
+    pub user: String,
+    pub password: String,
+}
+
+/// The kind of option that SENTINEL SET changed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Changed {
+    Number,
+    User,
+    Password,
+}
+
+enum Place {
+    Number(fn(&mut Settings) -> &mut u64),
+    Login(fn(&mut Settings) -> &mut String, Changed),
+    Refused(&'static str),
+}
+
+const SCRIPT: Place = Place::Refused(
+    "ERR Reconfiguration of scripts path is denied for security reasons. Check the \
+     deny-scripts-reconfig configuration directive in your Sentinel configuration",
+);
+const LEFT_OUT: Place = Place::Refused("ERR hashslot does not simulate this option of Sentinel");
+
+const ROWS: &[(&str, Place)] = &[
+    ("quorum", Place::Number(|settings| &mut settings.quorum)),
+    ("down-after-milliseconds", Place::Number(|settings| &mut settings.down_after_ms)),
+    ("failover-timeout", Place::Number(|settings| &mut settings.failover_timeout_ms)),
+    ("parallel-syncs", Place::Number(|settings| &mut settings.parallel_syncs)),
+    ("auth-user", Place::Login(|settings| &mut settings.user, Changed::User)),
+    ("auth-pass", Place::Login(|settings| &mut settings.password, Changed::Password)),
+    ("notification-script", SCRIPT),
+    ("client-reconfig-script", SCRIPT),
+    ("rename-command", LEFT_OUT),
+    ("master-reboot-down-after-period", LEFT_OUT),
+];
+
+impl Settings {
+    pub fn new(quorum: u64) -> Settings {
+        Settings {
+            quorum,
+            down_after_ms: 30_000,
+            failover_timeout_ms: 180_000,
+            parallel_syncs: 1,
+            user: String::new(),
+            password: String::new(),
+        }
+    }
+
+    /// Sets one option; the error is the reply.
+    pub fn set(&mut self, name: &str, value: Option<&String>) -> Result<Changed, Reply> {
+        let row = ROWS.iter().find(|(known, _)| name.eq_ignore_ascii_case(known));
+        let wrong = |what: &str| Reply::error(format!("ERR {what} for SENTINEL SET '{name}'"));
+        let ((_, place), value) =
+            row.zip(value).ok_or_else(|| wrong("Unknown option or number of arguments"))?;
+        match *place {
+            Place::Number(field) => {
+                let number = parse_integer(value.as_bytes()).filter(|&number| number > 0);
+                let number = number.ok_or_else(|| wrong(&format!("Invalid argument '{value}'")))?;
+                *field(self) = number.unsigned_abs();
+                Ok(Changed::Number)
+            }
+            Place::Login(field, changed) => {
+                field(self).clone_from(value);
+                Ok(changed)
+            }
+            Place::Refused(error) => Err(Reply::error(error)),
+        }
+    }
+}

@@ -1,0 +1,236 @@
+//! Blocked clients and their timeouts.
+//!
+//! The rule (Redis 7.0, `blocked.c`, `timeout.c: handleBlockedClientsTimeout`):
+//! 1. A client blocks until replicas acknowledge its writes (WAIT) or until a key has data (BLPOP
+//!    and the like). Its input is not processed meanwhile. Timeouts are checked whenever the event
+//!    loop runs.
+//! 2. CLIENT UNBLOCK unblocks it as if it had timed out, or with an error; either counts as a
+//!    failed call.
+//! 3. When the node becomes a replica, all blocked clients get an error and are disconnected, since
+//!    they could never be served. Clients postponed by a pause are exempt.
+
+mod keys;
+
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+use hashslot_base::ConnId;
+use hashslot_store::{Flags, Group, Reply, Waits};
+
+use super::Server;
+use super::client::{Call, Serving};
+use super::commands::wrong_subcommand;
+use super::replication::Replication;
+use keys::Awaited;
+
+/// A blocked client.
+#[derive(Clone, Debug)]
+pub(super) struct Waiting {
+    pub conn: ConnId,
+    /// The deadline in Unix milliseconds; 0 or less means no timeout.
+    pub until_ms: i64,
+    pub awaits: Awaits,
+}
+
+/// The condition on which a client is blocked.
+#[derive(Clone, Debug)]
+pub(super) enum Awaits {
+    /// WAIT: `replicas` replicas must acknowledge `offset`.
+    Acks {
+        replicas: i64,
+        offset: u64,
+    },
+    /// CLUSTER SETSLOT: `replicas` replicas must acknowledge `offset` before `call` runs.
+    Confirmation {
+        replicas: usize,
+        offset: u64,
+        call: Call,
+    },
+    Keys(Box<Awaited>),
+}
+
+impl Awaits {
+    /// The name of the blocked command.
+    fn command(&self) -> &'static str {
+        match self {
+            Awaits::Acks { .. } => "wait",
+            Awaits::Confirmation { .. } => "cluster|setslot",
+            Awaits::Keys(awaited) => awaited.command(),
+        }
+    }
+}
+
+/// The blocked clients, in the order in which they blocked.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Blocked {
+    list: Vec<Waiting>,
+    /// Keys that became ready while a client was blocked on them.
+    ready: VecDeque<Bytes>,
+    /// Clients whose command the replicas have acknowledged; it runs when it is processed again.
+    confirmed: Vec<ConnId>,
+}
+
+impl Blocked {
+    pub fn is_empty(&self) -> bool {
+        self.list.is_empty()
+    }
+
+    /// Returns the number of blocked clients that have a timeout.
+    pub fn timed(&self) -> usize {
+        self.list.iter().filter(|waiting| waiting.until_ms > 0).count()
+    }
+
+    pub fn add(&mut self, waiting: Waiting) {
+        self.list.push(waiting);
+    }
+
+    pub fn forget(&mut self, conn: ConnId) {
+        self.list.retain(|waiting| waiting.conn != conn);
+        self.take_confirmed(conn);
+    }
+
+    /// Removes and returns the clients, with their commands, whose offset enough replicas have
+    /// acknowledged.
+    pub fn confirmed(&mut self, replication: &Replication) -> Vec<(ConnId, Call)> {
+        let mut confirmed = Vec::new();
+        self.list.retain(|waiting| match &waiting.awaits {
+            Awaits::Confirmation { replicas, offset, call }
+                if replication.acked_by(*offset) >= *replicas =>
+            {
+                confirmed.push((waiting.conn, call.clone()));
+                false
+            }
+            _ => true,
+        });
+        self.confirmed.extend(confirmed.iter().map(|(conn, _)| *conn));
+        confirmed
+    }
+
+    /// Whether the replicas have acknowledged this client's pending command. Clears the mark.
+    pub fn take_confirmed(&mut self, conn: ConnId) -> bool {
+        let before = self.confirmed.len();
+        self.confirmed.retain(|&other| other != conn);
+        self.confirmed.len() < before
+    }
+
+    pub(super) fn find(&self, conn: ConnId) -> Option<&Waiting> {
+        self.list.iter().find(|waiting| waiting.conn == conn)
+    }
+
+    /// Iterates over the clients blocked on keys.
+    pub fn for_keys(&self) -> impl Iterator<Item = (ConnId, &Awaited)> {
+        self.list.iter().filter_map(|waiting| match &waiting.awaits {
+            Awaits::Keys(awaited) => Some((waiting.conn, &**awaited)),
+            Awaits::Acks { .. } | Awaits::Confirmation { .. } => None,
+        })
+    }
+
+    /// Marks keys as ready. A key is skipped unless a client is blocked on it and some client is
+    /// blocked in a command of the key's group (`blocked.c: signalKeyAsReady`).
+    pub fn touch(&mut self, ready: &[(Group, Bytes)]) {
+        if self.list.is_empty() {
+            return;
+        }
+        for (group, key) in ready {
+            let waits = self.for_keys().any(|(_, awaited)| awaited.group() == *group);
+            let is_awaited = waits && self.for_keys().any(|(_, awaited)| awaited.is_for(key));
+            if is_awaited && !self.ready.contains(key) {
+                self.ready.push_back(key.clone());
+            }
+        }
+    }
+
+    pub fn next_ready(&mut self) -> Option<Bytes> {
+        self.ready.pop_front()
+    }
+}
+
+/// CLIENT UNBLOCK (rule 2).
+pub(super) fn unblock(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
+    let as_timeout = match args.get(3) {
+        _ if args.len() > 4 => return Err(wrong_subcommand(args)),
+        None => true,
+        Some(word) if word.eq_ignore_ascii_case(b"timeout") => true,
+        Some(word) if word.eq_ignore_ascii_case(b"error") => false,
+        Some(_) => {
+            return Err(Reply::error("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR"));
+        }
+    };
+    let id = hashslot_store::integer_argument(&args[2])?;
+    let client = server.clients().find(|(_, client)| i64::try_from(client.id) == Ok(id));
+    let waiting = client.and_then(|(conn, _)| server.blocked.find(conn));
+    let Some(waiting) = waiting else { return Ok(Reply::Integer(0)) };
+    let reply = if as_timeout {
+        server.reply_when_over(waiting)
+    } else {
+        Reply::error("UNBLOCKED client unblocked via CLIENT UNBLOCK")
+    };
+    let Waiting { conn, awaits, .. } = waiting.clone();
+    server.stats.failed(awaits.command(), &reply);
+    server.wake_with(conn, &reply);
+    if let Awaits::Keys(awaited) = awaits {
+        let (row, args) = awaited.call();
+        server.log_if_slow(conn, row, args);
+    }
+    Ok(Reply::Integer(1))
+}
+
+impl Server {
+    /// Unblocks the clients whose timeout has expired.
+    pub fn end_waits(&mut self) {
+        let now_ms = self.now_ms() as i64;
+        self.wake_those(|_, waiting| waiting.until_ms > 0 && waiting.until_ms < now_ms);
+    }
+
+    /// Unblocks the clients that satisfy `holds`, with their timeout reply.
+    pub(super) fn wake_those(&mut self, holds: impl Fn(&Server, &Waiting) -> bool) {
+        if self.blocked.list.is_empty() {
+            return;
+        }
+        let woken = self.blocked.list.iter().filter(|waiting| holds(self, waiting));
+        let woken: Vec<(ConnId, Reply)> =
+            woken.map(|waiting| (waiting.conn, self.reply_when_over(waiting))).collect();
+        for (conn, reply) in woken {
+            self.wake_with(conn, &reply);
+        }
+    }
+
+    /// Returns the reply that a blocked client gets on timeout.
+    fn reply_when_over(&self, waiting: &Waiting) -> Reply {
+        match &waiting.awaits {
+            Awaits::Acks { offset, .. } => {
+                Reply::Integer(self.replication.acked_by(*offset) as i64)
+            }
+            Awaits::Confirmation { .. } => {
+                Reply::error("NOREPLICAS Not enough good replicas to write.")
+            }
+            Awaits::Keys(_) => Waits::OVER,
+        }
+    }
+
+    /// Replies to a blocked client and queues it to be served again in `before_sleep`.
+    pub(super) fn wake_with(&mut self, conn: ConnId, reply: &Reply) {
+        self.blocked.forget(conn);
+        self.reply_to_client(conn, reply);
+        if let Some(client) = self.client_mut(conn) {
+            client.end_call(Flags::NONE);
+        }
+        self.wake_client(conn);
+    }
+
+    /// Sends an error to all blocked clients and closes them (rule 3;
+    /// `blocked.c: disconnectAllBlockedClients`).
+    pub(super) fn disconnect_blocked_clients(&mut self) {
+        let blocked = self.clients().filter(|(_, client)| client.serving == Serving::Blocked);
+        let blocked: Vec<ConnId> = blocked.map(|(conn, _)| conn).collect();
+        let error = Reply::error(
+            "UNBLOCKED force unblock from blocking operation, instance state changed (master -> \
+             replica?)",
+        );
+        for conn in blocked {
+            self.blocked.forget(conn);
+            self.reply_to_client(conn, &error);
+            self.close_after_reply(conn);
+        }
+    }
+}

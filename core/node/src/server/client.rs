@@ -1,0 +1,294 @@
+//! The per-connection state of a client: identity, protocol, flags and buffers.
+//!
+//! The rule (Redis 7.0, `server.h: client`, `networking.c: createClient, resetClient`): a client
+//! has an ID that is unique within the process. Its input is parsed only while it can be served: a
+//! blocked client's commands stay in the query buffer. Replies collect in the output buffer, which
+//! is flushed before the event loop sleeps. ASKING lasts for one command: it is cleared after every
+//! command except ASKING itself, but never inside a transaction.
+
+use std::net::{IpAddr, Ipv4Addr};
+
+use bytes::{Bytes, BytesMut};
+use hashslot_store::{Args, CallReader, Flags, Limits, Protocol, Reply};
+
+use super::acl::DEFAULT_USER;
+use super::auth::Login;
+use super::commands::client_memory::Peak;
+use super::replication::Introduction;
+use super::transaction::Queue;
+
+/// The arguments of a fully parsed command, its name first.
+pub(super) type Call = Args;
+
+/// The server-side state of a client connection (`client` in Redis).
+#[derive(Clone, Debug)]
+pub struct Client {
+    /// The client ID. IDs start at 1 and are never reused.
+    pub(super) id: u64,
+    pub(super) ip: Ipv4Addr,
+    /// The address through which the client reached this node, if it differs from the node's own.
+    pub(super) host: Option<IpAddr>,
+    /// The name set with CLIENT SETNAME; empty if there is none.
+    pub(super) name: Bytes,
+    pub(super) protocol: Protocol,
+    pub(super) login: Login,
+    pub(super) user: Bytes,
+    pub(super) reads: Reads,
+    pub(super) spared: Spared,
+    pub(super) asking: Asking,
+    pub(super) cached: Cached,
+    pub(super) mute: Mute,
+    pub(super) last_command: Option<&'static str>,
+    /// The time of connection, in Unix seconds. `spoke_s` is the time of the last input or reply.
+    pub(super) since_s: u64,
+    pub(super) spoke_s: u64,
+    /// The recent peak size of the query buffer. `said` is that of the output buffer.
+    pub(super) heard: Peak,
+    pub(super) said: Peak,
+    /// The replication offset after the client's last command (`woff`).
+    pub(super) written: u64,
+    /// The commands queued since MULTI; `None` outside a transaction.
+    queue: Option<Box<Queue>>,
+    pub(super) serving: Serving,
+    /// The options that the client announced with REPLCONF.
+    pub(super) introduction: Introduction,
+    reader: CallReader,
+    input: BytesMut,
+    output: BytesMut,
+}
+
+/// Whether a client may read from a replica (READONLY, READWRITE).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reads {
+    FromMaster,
+    FromReplica,
+}
+
+/// Whether a client is exempt from client eviction (CLIENT NO-EVICT).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Spared {
+    Yes,
+    No,
+}
+
+/// Whether a client has sent ASKING, which gives it access to a slot that is being imported.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Asking {
+    Yes,
+    No,
+}
+
+/// Whether CLIENT CACHING overrides key tracking for the client's next command.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Cached {
+    AsUsual,
+    AsSaid,
+}
+
+/// The reply mode of a client (CLIENT REPLY).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Mute {
+    Never,
+    Always,
+    /// The reply to the next command is suppressed.
+    Next,
+    /// The reply to the current command is suppressed.
+    ThisOne,
+}
+
+/// Whether a client's input is being processed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Serving {
+    /// Commands are parsed and executed.
+    Reads,
+    /// Input stays in the query buffer until the blocked command has its reply.
+    Blocked,
+    /// Clients are paused: this command is held, and further input stays in the query buffer.
+    Postponed(Call),
+    /// The connection is closed once the output buffer is flushed.
+    Closes,
+}
+
+/// Formats a client's `ip:port`. The simulated network has no source ports, so the port is derived
+/// from the client ID.
+pub(super) fn addr_of(ip: Ipv4Addr, id: u64) -> String {
+    const PORTS: u64 = 20_000;
+    format!("{ip}:{}", 40_000 + id % PORTS)
+}
+
+impl Client {
+    pub(super) fn new(
+        id: u64,
+        (ip, host): (Ipv4Addr, Option<IpAddr>),
+        login: Login,
+        now_s: u64,
+    ) -> Client {
+        Client {
+            id,
+            ip,
+            host,
+            name: Bytes::new(),
+            protocol: Protocol::Resp2,
+            login,
+            user: DEFAULT_USER,
+            reads: Reads::FromMaster,
+            spared: Spared::No,
+            asking: Asking::No,
+            cached: Cached::AsUsual,
+            mute: Mute::Never,
+            last_command: None,
+            since_s: now_s,
+            spoke_s: now_s,
+            heard: Peak::default(),
+            said: Peak::of_newcomer(now_s),
+            written: 0,
+            queue: None,
+            serving: Serving::Reads,
+            introduction: Introduction::default(),
+            reader: CallReader::default(),
+            input: BytesMut::new(),
+            output: BytesMut::new(),
+        }
+    }
+
+    /// Resets the connection state for RESET. The caller clears the transaction and subscriptions.
+    pub(super) fn renew(&mut self, login: Login) {
+        self.name = Bytes::new();
+        self.login = login;
+        self.user = DEFAULT_USER;
+        self.protocol = Protocol::Resp2;
+        self.reads = Reads::FromMaster;
+        self.asking = Asking::No;
+        self.mute = Mute::Never;
+    }
+
+    /// Returns the client's `ip:port`.
+    pub(super) fn addr(&self) -> String {
+        addr_of(self.ip, self.id)
+    }
+
+    /// Records a command from a simulated replica, which arrives as a typed message instead of
+    /// RESP.
+    pub(super) fn hear(&mut self, command: &'static str, now_s: u64) {
+        self.last_command = Some(command);
+        self.spoke_s = now_s;
+    }
+
+    /// Returns the RESP version: 2 or 3.
+    pub(super) fn resp(&self) -> u8 {
+        match self.protocol {
+            Protocol::Resp2 => 2,
+            Protocol::Resp3 => 3,
+        }
+    }
+
+    /// Returns the number of unparsed bytes in the query buffer.
+    pub(super) fn unread(&self) -> usize {
+        self.input.len()
+    }
+
+    /// Returns the bytes of input held for this client: the query buffer, a partly parsed command,
+    /// and the commands queued for EXEC.
+    pub(super) fn kept(&self) -> u64 {
+        let queued = self.queue.as_ref().map_or(0, |queue| queue.bytes());
+        queued + (self.input.len() + self.reader.held()) as u64
+    }
+
+    /// Whether the output buffer has bytes to flush.
+    pub(super) fn has_output(&self) -> bool {
+        !self.output.is_empty()
+    }
+
+    /// Returns the size of the output buffer in bytes.
+    pub(super) fn output_len(&self) -> usize {
+        self.output.len()
+    }
+
+    pub fn reads(&self) -> Reads {
+        self.reads
+    }
+
+    pub fn asking(&self) -> Asking {
+        self.asking
+    }
+
+    pub(super) fn queue(&self) -> Option<&Queue> {
+        self.queue.as_deref()
+    }
+
+    pub(super) fn queue_mut(&mut self) -> Option<&mut Queue> {
+        self.queue.as_deref_mut()
+    }
+
+    pub(super) fn set_queue(&mut self, queue: Option<Queue>) {
+        self.queue = queue.map(Box::new);
+    }
+
+    /// Clears the one-shot flags (ASKING, CLIENT CACHING, CLIENT REPLY SKIP) after a command, even
+    /// an empty one (`resetClient`).
+    pub(super) fn end_call(&mut self, flags: Flags) {
+        if self.queue.is_none() && !flags.contains(Flags::MARKS_NEXT) {
+            self.asking = Asking::No;
+        }
+        let of_client = |name: &str| name.starts_with("client|");
+        if self.queue.is_none() && !self.last_command.is_some_and(of_client) {
+            self.cached = Cached::AsUsual;
+        }
+        self.mute = match self.mute {
+            Mute::Next => Mute::ThisOne,
+            Mute::ThisOne => Mute::Never,
+            Mute::Always | Mute::Never => self.mute,
+        };
+    }
+
+    /// Appends received bytes to the query buffer.
+    pub(super) fn take_in(&mut self, bytes: &[u8], now_s: u64) {
+        self.spoke_s = now_s;
+        self.input.extend_from_slice(bytes);
+        self.heard.raise(self.input.len(), now_s, 1);
+    }
+
+    /// Parses the next command. `None` if it is incomplete or the client is blocked, postponed or
+    /// closing.
+    pub(super) fn next_call(
+        &mut self,
+        limits: Limits,
+    ) -> Result<Option<Call>, hashslot_store::ProtocolError> {
+        if self.serving != Serving::Reads {
+            return Ok(None);
+        }
+        self.reader.next(&mut self.input, limits)
+    }
+
+    /// Frees a large query buffer once it is empty (`server.c: clientsCronResizeQueryBuffer`).
+    pub(super) fn give_memory_back(&mut self) {
+        const KEPT_BYTES: usize = 64 * 1024;
+        if self.input.is_empty() && self.input.capacity() > KEPT_BYTES {
+            self.input = BytesMut::new();
+        }
+    }
+
+    /// Appends a reply to the output buffer, in the client's protocol.
+    pub(super) fn say(&mut self, reply: &Reply) {
+        hashslot_store::encode_reply(reply, self.protocol, &mut self.output);
+    }
+
+    /// Appends the header of an array whose `len` elements are added separately.
+    pub(super) fn say_head(&mut self, len: usize) {
+        hashslot_store::encode_array_head(len, &mut self.output);
+    }
+
+    /// Appends an attribute for the next reply. Does nothing in RESP2.
+    pub(super) fn say_attribute(&mut self, name: &Reply, value: &Reply) {
+        if self.protocol == Protocol::Resp3 {
+            self.output.extend_from_slice(b"|1\r\n");
+            self.say(name);
+            self.say(value);
+        }
+    }
+
+    /// Takes the contents of the output buffer.
+    pub(super) fn take_output(&mut self) -> Bytes {
+        self.output.split().freeze()
+    }
+}

@@ -1,0 +1,308 @@
+//! The table of commands that need server state, and command lookup across this table, the data
+//! commands and those of the server's `Mode`.
+
+pub(super) mod additions;
+pub(super) mod client;
+mod client_list;
+pub(super) mod client_memory;
+pub(super) mod container;
+pub(super) mod databases;
+pub(super) mod function;
+pub(super) mod help;
+pub(super) mod introspection;
+pub(super) mod lolwut;
+pub(super) mod module;
+pub(super) mod pubsub;
+pub(super) mod replicaof;
+pub(super) mod role;
+
+use std::borrow::Cow;
+use std::sync::LazyLock;
+
+use bytes::Bytes;
+use hashslot_base::{ByName, ConnId};
+use hashslot_store::{Categories, Flags, Group, Reply, Row, Spec};
+
+use crate::server::client::{Asking, Reads};
+use crate::server::connection::Answer;
+use crate::server::mode::Mode;
+use crate::server::replication::{self, wait};
+use crate::server::{
+    Server, auth, debug, info, migrate, monitor, persistence, scripting, transaction,
+};
+use container::{FAMILIES, Family};
+
+/// A command table entry: the spec and handler of a command that needs server state.
+#[derive(Debug)]
+pub(super) struct ServerRow {
+    pub spec: Spec,
+    pub run: Run,
+}
+
+/// The result of a command handler; `Err` is an error reply.
+pub(super) type Done = Result<Answer, Reply>;
+
+/// A command handler. The arity is checked before it is called.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Run {
+    /// Returns exactly one reply.
+    Reply(fn(&mut Server, ConnId, &[Bytes]) -> Result<Reply, Reply>),
+    /// May send any number of replies, or block the client.
+    Answer(fn(&mut Server, ConnId, &[Bytes]) -> Done),
+    /// Like `Answer`, but also has access to the server's `Mode`.
+    Asks(fn(&mut Server, &mut dyn Mode, ConnId, &[Bytes]) -> Done),
+}
+
+/// A command found in one of the command tables.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Command {
+    Data(&'static Row),
+    Server(&'static ServerRow),
+    /// A command implemented by the server's `Mode`.
+    Mode(&'static Spec),
+}
+
+impl Command {
+    pub(super) fn spec(self) -> &'static Spec {
+        match self {
+            Command::Data(row) => &row.spec,
+            Command::Server(row) => &row.spec,
+            Command::Mode(spec) => spec,
+        }
+    }
+}
+
+/// A command's spec together with the arguments of one invocation.
+#[derive(Clone, Copy)]
+pub struct Asked<'a> {
+    pub spec: &'static Spec,
+    pub args: &'a [Bytes],
+}
+
+impl<'a> Asked<'a> {
+    pub fn keys(&self) -> impl Iterator<Item = &'a Bytes> + use<'a> {
+        self.spec.keys_of(self.args)
+    }
+}
+
+/// The tables of server commands that have no subcommands.
+pub(super) const TABLES: &[&[ServerRow]] = &[
+    ROWS,
+    auth::ROWS,
+    databases::ROWS,
+    lolwut::ROWS,
+    replicaof::ROWS,
+    migrate::ROWS,
+    transaction::ROWS,
+    pubsub::ROWS,
+    debug::ROWS,
+    persistence::ROWS,
+    scripting::eval::ROWS,
+    scripting::fcall::ROWS,
+    replication::ROWS,
+];
+
+/// Formats an argument for an error message: cut at the first NUL, as lossy UTF-8.
+pub(super) fn typed(word: &[u8]) -> Cow<'_, str> {
+    String::from_utf8_lossy(hashslot_store::c_text(word, word.len()))
+}
+
+/// Returns the error for a variadic subcommand with an invalid number of arguments (`networking.c:
+/// addReplySubcommandSyntaxError`).
+pub fn wrong_subcommand(args: &[Bytes]) -> Reply {
+    let text = |arg: &Bytes| String::from_utf8_lossy(hashslot_store::c_text(arg, 128)).into_owned();
+    let (command, typed) = (text(&args[0]).to_ascii_uppercase(), text(&args[1]));
+    Reply::error(format!(
+        "ERR unknown subcommand or wrong number of arguments for '{typed}'. Try {command} HELP."
+    ))
+}
+
+/// Iterates over the specs of all data and server commands, including subcommands but not their
+/// containers.
+pub fn specs() -> impl Iterator<Item = &'static Spec> {
+    let own =
+        TABLES.iter().copied().flatten().chain(FAMILIES.iter().flat_map(|family| family.rows));
+    hashslot_store::rows().map(|row| &row.spec).chain(own.map(|row| &row.spec))
+}
+
+/// Looks up the command named by `args`. `Err` is the error reply. Without a `mode`, only the
+/// common tables are searched, which cover all commands of the replication stream.
+pub(super) fn find(args: &[Bytes], mode: Option<&dyn Mode>) -> Result<Command, Reply> {
+    let name = args.first().expect("a call has a name");
+    if let Some(mode) = mode.filter(|mode| !mode.keeps(name)) {
+        return mode.find(args).map(Command::Mode);
+    }
+    if let Some(command) = mode.and_then(|mode| mode.additions().find(args)) {
+        return Ok(command);
+    }
+    if let Some(row) = hashslot_store::row(name) {
+        return Ok(Command::Data(row));
+    }
+    if let Some(family) = family(name) {
+        return family.find(args, mode);
+    }
+    static BY_NAME: LazyLock<ByName<&'static ServerRow>> = LazyLock::new(|| {
+        ByName::of(TABLES.iter().copied().flatten().map(|row| (row.spec.name, row)).collect())
+    });
+    BY_NAME.get(name).map(Command::Server).ok_or_else(|| hashslot_store::unknown_command(args))
+}
+
+/// Looks up a container command by name, ignoring case.
+pub(super) fn family(name: &[u8]) -> Option<&'static Family> {
+    FAMILIES.iter().find(|family| name.eq_ignore_ascii_case(family.spec.name.as_bytes()))
+}
+
+/// Returns the name under which a command is counted in the statistics: that of the container if no
+/// subcommand is given, `None` if the command is unknown.
+pub(super) fn name(args: &[Bytes], mode: &dyn Mode) -> Option<&'static str> {
+    match (find(args, Some(mode)), args) {
+        (Ok(command), _) => Some(command.spec().name),
+        (Err(_), [name]) => family(name).map(|family| family.spec.name),
+        (Err(_), _) => None,
+    }
+}
+
+/// The `expect` message for looking up the calling client, which stays connected while its handler
+/// runs.
+pub(super) const CONNECTED: &str = "the client of a call is connected";
+
+/// The flags of a command that is allowed while loading and on a stale replica.
+pub(super) const ANY_DATA: Flags = Flags::LOADING.with(Flags::STALE);
+/// The flags of an admin command that is allowed while loading and on a stale replica.
+pub(super) const ADMIN: Flags = ANY_DATA.with(Flags::ADMIN).with(Flags::NOSCRIPT);
+/// The flags of an admin command that needs the dataset to be loaded.
+pub(super) const ADMIN_WITH_DATA: Flags =
+    Flags::ADMIN.with(Flags::NOSCRIPT).with(Flags::NO_ASYNC_LOADING);
+/// The flags of a fast command that is allowed while loading, on a stale replica and during a busy
+/// script.
+pub(super) const QUICK: Flags =
+    ANY_DATA.with(Flags::NOSCRIPT).with(Flags::FAST).with(Flags::ALLOW_BUSY);
+/// The flags of `QUICK`, for a command that is also allowed before authentication.
+pub(super) const ANY_TIME: Flags = QUICK.with(Flags::NO_AUTH);
+
+const fn spec(name: &'static str, arity: i32, summary: &'static str) -> Spec {
+    const COMMON: Spec = Spec {
+        flags: ANY_DATA.with(Flags::FAST),
+        since: "3.0.0",
+        group: Group::Cluster,
+        ..Spec::BLANK
+    };
+    Spec { name, arity, summary, ..COMMON }
+}
+
+const ROWS: &[ServerRow] = &[
+    ServerRow {
+        spec: Spec {
+            flags: Flags::FAST.with(Flags::MARKS_NEXT),
+            ..spec("asking", 1, "Have an importing slot serve the next call.")
+        }
+        .within(Categories::CONNECTION),
+        run: Run::Reply(|server, conn, _| {
+            server.client_mut(conn).expect(CONNECTED).asking = Asking::Yes;
+            Ok(Reply::ok())
+        }),
+    },
+    ServerRow {
+        spec: spec("readonly", 1, "Accept reads from a replica of the slot's owner.")
+            .within(Categories::CONNECTION),
+        run: Run::Reply(|server, conn, _| {
+            server.client_mut(conn).expect(CONNECTED).reads = Reads::FromReplica;
+            Ok(Reply::ok())
+        }),
+    },
+    ServerRow {
+        spec: spec("readwrite", 1, "Accept reads from masters only.")
+            .within(Categories::CONNECTION),
+        run: Run::Reply(|server, conn, _| {
+            server.client_mut(conn).expect(CONNECTED).reads = Reads::FromMaster;
+            Ok(Reply::ok())
+        }),
+    },
+    ServerRow {
+        spec: Spec {
+            flags: Flags::NOSCRIPT,
+            usage: "numreplicas timeout",
+            group: Group::Generic,
+            tips: &["request_policy:all_shards", "response_policy:agg_min"],
+            categories: Some(Categories::CONNECTION),
+            ..spec("wait", 3, "Wait until replicas have this client's writes.")
+        },
+        run: Run::Answer(wait::wait),
+    },
+    ServerRow {
+        spec: Spec {
+            flags: ADMIN,
+            since: "1.0.0",
+            group: Group::Server,
+            ..spec("monitor", 1, "See the calls of all clients.")
+        },
+        run: Run::Answer(monitor::monitor),
+    },
+    ServerRow {
+        spec: Spec {
+            flags: ANY_TIME.with(Flags::AT_ONCE).with(Flags::LISTENING),
+            since: "1.0.0",
+            group: Group::Connection,
+            ..spec("quit", -1, "Close the connection.")
+        },
+        run: Run::Answer(|server, conn, _| {
+            server.reply_to_client(conn, &Reply::ok());
+            server.close_after_reply(conn);
+            Ok(Answer::Nothing)
+        }),
+    },
+    ServerRow {
+        spec: Spec {
+            flags: ANY_TIME.with(Flags::AT_ONCE).with(Flags::LISTENING),
+            since: "6.2.0",
+            group: Group::Connection,
+            ..spec("reset", 1, "Have the connection as it was when it was new.")
+        },
+        run: Run::Reply(|server, conn, _| {
+            if server.replication.has_replica(conn) {
+                return Err(Reply::error("ERR can only reset normal client connections"));
+            }
+            server.renew_client(conn);
+            Ok(Reply::simple("RESET"))
+        }),
+    },
+    databases::SELECT,
+    ServerRow {
+        spec: Spec {
+            flags: Flags::READONLY.with(Flags::TOUCHES_ARBITRARY_KEYS),
+            since: "1.0.0",
+            group: Group::Generic,
+            tips: &["request_policy:all_shards", "nondeterministic_output"],
+            ..spec("randomkey", 1, "A key at random.")
+        },
+        run: Run::Reply(|server, _, _| Ok(server.random_key())),
+    },
+    ServerRow {
+        spec: Spec {
+            flags: ANY_DATA.with(Flags::NOSCRIPT).with(Flags::FAST),
+            since: "2.8.12",
+            group: Group::Server,
+            categories: Some(Categories::ADMIN.with(Categories::DANGEROUS)),
+            ..spec("role", 1, "The node's part in replication.")
+        },
+        run: Run::Reply(|server, client, _| Ok(role::role(server, client))),
+    },
+    ServerRow {
+        spec: Spec {
+            flags: ANY_DATA,
+            usage: "[section [section ...]]",
+            since: "1.0.0",
+            group: Group::Server,
+            tips: &[
+                "nondeterministic_output",
+                "request_policy:all_shards",
+                "response_policy:special",
+            ],
+            categories: Some(Categories::DANGEROUS),
+            ..spec("info", -1, "What the server says of itself.")
+        },
+        run: Run::Asks(|server, mode, _, args| {
+            Ok(info::server_info(server, mode, &args[1..]).into())
+        }),
+    },
+];

@@ -1,0 +1,64 @@
+//! ROLE and HELLO (Redis 7.0, `replication.c: roleCommand`, `networking.c: helloCommand`).
+
+use hashslot_base::ConnId;
+use hashslot_store::Reply;
+
+use crate::server::Server;
+use crate::server::commands::CONNECTED;
+use crate::server::replication::LinkPhase;
+use crate::server::replication::replica_link::Replica;
+
+/// Returns the reply of ROLE.
+pub(in crate::server) fn role(server: &Server, client: ConnId) -> Reply {
+    let Some(source) = &server.replication.source else { return master_role(server, client) };
+    let connected = source.phase == LinkPhase::Connected;
+    let offset = if connected { server.replication.offset() as i64 } else { -1 };
+    Reply::Array(vec![
+        Reply::bulk("slave"),
+        Reply::bulk(server.ip_for(client, source.addr)),
+        Reply::Integer(i64::from(source.addr.port)),
+        Reply::bulk(source.phase.name()),
+        Reply::Integer(offset),
+    ])
+}
+
+fn master_role(server: &Server, client: ConnId) -> Reply {
+    let online = server.replication.replicas.iter().filter(|replica| replica.is_online());
+    let replicas = online.map(|Replica { addr, acked, .. }| {
+        let fields = [server.ip_for(client, *addr), addr.port.to_string(), acked.to_string()];
+        Reply::Array(fields.map(Reply::bulk).into())
+    });
+    Reply::Array(vec![
+        Reply::bulk("master"),
+        Reply::Integer(server.replication.offset() as i64),
+        Reply::Array(replicas.collect()),
+    ])
+}
+
+/// Returns the reply of HELLO.
+pub(in crate::server) fn hello(server: &Server, conn: ConnId) -> Reply {
+    let (replica, client) = (server.is_replica(), server.client(conn).expect(CONNECTED));
+    let field = |name: &'static str, value: Reply| (Reply::bulk(name), value);
+    let speech = server.profile().speech;
+    let modules = speech.modules.iter().map(|&(name, path)| {
+        Reply::Map(vec![
+            field("name", Reply::bulk(name)),
+            field("ver", Reply::Integer(1)),
+            field("path", Reply::bulk(path)),
+            field("args", Reply::Array(Vec::new())),
+        ])
+    });
+    let mut fields = vec![
+        field("server", Reply::bulk(speech.name)),
+        field("version", Reply::bulk(speech.release)),
+        field("proto", Reply::Integer(client.resp().into())),
+        field("id", Reply::Integer(client.id as i64)),
+        field("mode", Reply::bulk(server.config.mode_name())),
+        field("role", Reply::bulk(if replica { "replica" } else { "master" })),
+        field("modules", Reply::Array(modules.collect())),
+    ];
+    if server.config.sentinel.is_on() {
+        fields.retain(|(name, _)| *name != Reply::bulk("role"));
+    }
+    Reply::Map(fields)
+}

@@ -1,0 +1,173 @@
+//! Parses redis.conf and reports the directives that the simulator ignores.
+//!
+//! The format is that of Redis 7.0 (`config.c: loadServerConfigFromString`): one directive per
+//! line, arguments split as in redis-cli, `#` only at the start of a line. `save` and
+//! `client-output-buffer-limit` accumulate; for any other directive the last line wins.
+
+use std::collections::BTreeMap;
+
+use hashslot_base::split_args;
+
+use super::Config;
+use super::table::{READ_BY_NAME, ROWS};
+use super::value::{Entry, Place, Row};
+
+/// An error in a line of redis.conf.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("line {line}: {message}")]
+pub struct ConfError {
+    /// The line number, starting at 1.
+    pub line: usize,
+    /// The description of the error.
+    pub message: String,
+}
+
+const ACCUMULATING: [&str; 2] = ["save", "client-output-buffer-limit"];
+
+impl Row {
+    /// Whether the setting is accepted and reported, but has no effect.
+    fn is_inert(&self) -> bool {
+        matches!(self.place, Place::Shown(_) | Place::Hidden(_))
+            && !READ_BY_NAME.contains(&self.name)
+    }
+}
+
+impl Config {
+    /// Applies a redis.conf. Returns the directives that have no effect, each once, in file order.
+    pub fn load(&mut self, text: &str) -> Result<Vec<String>, ConfError> {
+        let (mut ignored, mut lists) = (Vec::new(), BTreeMap::<String, String>::new());
+        for (index, line) in text.lines().enumerate() {
+            let wrong = |message: String| ConfError { line: index + 1, message };
+            let Some((name, mut value)) = directive(line).map_err(wrong)? else { continue };
+            if ACCUMULATING.contains(&&*name) {
+                let list = lists.entry(name.clone()).or_default();
+                if !value.is_empty() {
+                    value = format!("{list} {value}").trim_start().to_owned();
+                }
+                list.clone_from(&value);
+            }
+            let row = Entry::find(name.as_bytes()).map(|entry| entry.row);
+            let has_effect = match row.filter(|row| row.fixed().is_none()) {
+                // `bind` names addresses and host names that a simulated node never resolves.
+                Some(_) if name == "bind" => false,
+                Some(row) => {
+                    self.set_at_start(&name, &value).map_err(wrong)?;
+                    !row.is_inert()
+                }
+                None => {
+                    name == "cluster-enabled"
+                        && value.eq_ignore_ascii_case(self.cluster_enabled.name())
+                }
+            };
+            if !has_effect && !ignored.contains(&name) {
+                ignored.push(name);
+            }
+        }
+        Ok(ignored)
+    }
+
+    /// Like [`Config::set`], for startup settings. Rejects control characters, because a saved run
+    /// stores each setting on one line.
+    pub fn set_at_start(&mut self, name: &str, value: &str) -> Result<(), String> {
+        if value.contains(char::is_control) {
+            return Err(format!("{name} takes one line of text, without control characters"));
+        }
+        self.set(name, value)
+    }
+
+    /// Whether CONFIG SET accepts this setting.
+    pub fn is_settable(name: &str) -> bool {
+        Entry::find(name.as_bytes()).is_some_and(|entry| entry.row.fixed().is_none())
+    }
+
+    /// Iterates over the settings that CONFIG SET accepts but that have no effect.
+    pub fn inert_names() -> impl Iterator<Item = &'static str> {
+        ROWS.iter().filter(|row| row.is_inert()).map(|row| row.name)
+    }
+
+    /// Whether this setting, under either of its names, is one of [`Config::inert_names`].
+    pub fn is_inert(name: &str) -> bool {
+        Entry::find(name.as_bytes()).is_some_and(|entry| entry.row.is_inert())
+    }
+
+    /// Formats a note that lists settings without effect; `None` if there are none.
+    pub fn note_on(ignored: &[String]) -> Option<String> {
+        (!ignored.is_empty()).then(|| format!("no effect in the simulator: {}", ignored.join(", ")))
+    }
+
+    /// Returns the [`Config::note_on`] note for an input line, if it is a CONFIG SET or `$ config`
+    /// of settings without effect.
+    pub fn note_on_line(line: &str) -> Option<String> {
+        let words = split_args(line).ok()?;
+        let is_prompt = |word: &&bytes::Bytes| word.ends_with(b">") || word[..] == *b"$";
+        let mut words = words.iter().skip_while(is_prompt).map(|it| String::from_utf8_lossy(it));
+        let (command, second) = (words.next()?, words.next()?);
+        let sets = second.eq_ignore_ascii_case("set") || second.parse::<u16>().is_ok();
+        let names = words.step_by(2).filter(|name| Config::is_inert(name)).map(String::from);
+        (command.eq_ignore_ascii_case("config") && sets)
+            .then(|| Config::note_on(&names.collect::<Vec<_>>()))?
+    }
+}
+
+/// The lower-case name and the value of a line; `None` for a comment or an empty line.
+fn directive(line: &str) -> Result<Option<(String, String)>, String> {
+    let line = line.replace('\u{a0}', " ");
+    if line.trim_start().starts_with('#') {
+        return Ok(None);
+    }
+    let words = split_args(&line).map_err(|error| error.to_string())?;
+    let mut words = words.iter().map(|word| String::from_utf8_lossy(word));
+    let Some(name) = words.next().map(|name| name.to_ascii_lowercase()) else { return Ok(None) };
+    let value: Vec<_> = words.collect();
+    let is_name = name.chars().all(|it| it.is_ascii_alphanumeric() || "-_.".contains(it));
+    if !is_name || value.is_empty() {
+        return Err("write a name, a space and a value, as in: appendonly yes".to_owned());
+    }
+    if value[1..].iter().any(|word| word.starts_with('#')) && name != "user" {
+        return Err("a comment needs a line of its own".to_owned());
+    }
+    Ok(Some((name, value.join(" "))))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_directive_takes_effect_or_is_named() {
+        let text = "# A comment\r\nPORT 6379\r\n\tMaxmemory\u{a0}1mb\nhz 10\nhz 11\nsave 900 1\n\
+            save 60 5\ncluster-enabled yes\nrequirepass \"a b\"\nloglevel notice\ninclude b.conf\n";
+        let mut config = Config::default();
+        assert_eq!(config.load(text).unwrap(), ["port", "hz", "loglevel", "include"]);
+        let found = (config.memory_max, &*config.save, &*config.require_pass);
+        assert_eq!(found, (1 << 20, "900 1 60 5", "a b"));
+        assert_eq!(
+            config.load("save 1 1\nsave \"\"\ncluster-enabled no").unwrap(),
+            ["cluster-enabled"]
+        );
+        assert_eq!(config.save, "");
+    }
+
+    #[test]
+    fn a_wrong_line_is_named_with_its_cause() {
+        for (line, cause) in [
+            ("appendonly=yes", "a name, a space and a value"),
+            ("appendonly: yes", "a name, a space and a value"),
+            ("appendonly maybe", "yes or no"),
+            ("appendonly yes # safe", "a line of its own"),
+            ("masterauth \"a\\nb\"", "one line"),
+        ] {
+            let error = Config::default().load(&format!("\n{line}")).unwrap_err();
+            assert!(error.line == 2 && error.message.contains(cause), "{line}: {error}");
+        }
+    }
+
+    #[test]
+    fn a_typed_setting_without_effect_gets_a_note() {
+        let note = Some("no effect in the simulator: key-load-delay".to_owned());
+        assert_eq!(Config::note_on_line("7000> config set maxmemory 1 key-load-delay 5"), note);
+        assert_eq!(Config::note_on_line("$ config 7000 key-load-delay 5"), note);
+        assert_eq!(Config::note_on_line("CONFIG GET key-load-delay"), None);
+        assert_eq!(Config::note_on_line("CONFIG SET slowlog-max-len 5"), None);
+    }
+}

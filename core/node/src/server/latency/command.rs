@@ -1,0 +1,124 @@
+//! The subcommands of LATENCY (Redis 7.0, `latency.c: latencyCommand`).
+
+use bytes::Bytes;
+use hashslot_store::{Flags, Group, Reply, Spec};
+
+use super::{Series, doctor, graph};
+use crate::server::Server;
+use crate::server::commands::{ADMIN, ANY_DATA, Run, ServerRow, help, typed};
+
+const EVERY_NODE: &[&str] = &["request_policy:all_nodes", "response_policy:all_succeeded"];
+const EACH_ITS_OWN: &[&str] =
+    &["nondeterministic_output", "request_policy:all_nodes", "response_policy:special"];
+
+const fn spec(name: &'static str, arity: i32, usage: &'static str, flags: Flags) -> Spec {
+    const SUMMARY: &str = "How long the process was held up, if that was measured.";
+    const COMMON: Spec =
+        Spec { since: "2.8.13", group: Group::Server, summary: SUMMARY, ..Spec::BLANK };
+    Spec { name, arity, usage, flags, tips: EACH_ITS_OWN, ..COMMON }
+}
+
+pub(in crate::server) const ROWS: &[ServerRow] = &[
+    ServerRow {
+        spec: spec("latency|latest", 2, "", ADMIN),
+        run: Run::Reply(|server, _, _| Ok(latest(server))),
+    },
+    ServerRow {
+        spec: spec("latency|history", 3, "event", ADMIN),
+        run: Run::Reply(|server, _, args| {
+            Ok(Reply::Array(series(server, &args[2]).map_or_else(Vec::new, history)))
+        }),
+    },
+    ServerRow {
+        spec: spec("latency|reset", -2, "[event [event ...]]", ADMIN).tips(EVERY_NODE),
+        run: Run::Reply(|server, _, args| Ok(reset(server, &args[2..]))),
+    },
+    ServerRow {
+        spec: spec("latency|graph", 3, "event", ADMIN),
+        run: Run::Reply(|server, _, args| {
+            let event = typed(&args[2]);
+            let found = series(server, &args[2]);
+            let series = found.ok_or_else(|| {
+                Reply::error(format!("ERR No samples available for event '{event}'"))
+            })?;
+            Ok(Reply::verbatim(graph::graph(&event, series, server.now.seconds())))
+        }),
+    },
+    ServerRow {
+        spec: spec("latency|doctor", 2, "", ADMIN),
+        run: Run::Reply(|server, _, _| Ok(Reply::verbatim(doctor::report(server)))),
+    },
+    ServerRow {
+        spec: spec("latency|histogram", -2, "[command [command ...]]", ADMIN).since("7.0.0"),
+        run: Run::Reply(|server, _, args| Ok(histogram(server, &args[2..]))),
+    },
+    ServerRow {
+        spec: spec("latency|help", 2, "", ANY_DATA).tips(&[]),
+        run: Run::Reply(|_, _, _| Ok(help::lines(help::LATENCY))),
+    },
+];
+
+fn series<'a>(server: &'a Server, event: &[u8]) -> Option<&'a Series> {
+    let mut all = server.latency.0.iter();
+    all.find(|(name, _)| name.as_bytes() == event).map(|(_, series)| series)
+}
+
+fn latest(server: &Server) -> Reply {
+    let line = |(event, series): (&&'static str, &Series)| {
+        let last = series.samples.back().expect("a series begins with a sample");
+        let numbers = [last.at_s, last.taken_ms, series.worst_ms];
+        let numbers = numbers.map(|number| Reply::Integer(number as i64));
+        Reply::Array([Reply::bulk(*event)].into_iter().chain(numbers).collect())
+    };
+    Reply::Array(server.latency.0.iter().map(line).collect())
+}
+
+fn history(series: &Series) -> Vec<Reply> {
+    let pair = |numbers: [u64; 2]| {
+        Reply::Array(numbers.map(|number| Reply::Integer(number as i64)).to_vec())
+    };
+    series.samples.iter().map(|sample| pair([sample.at_s, sample.taken_ms])).collect()
+}
+
+/// LATENCY RESET: clears the named events, or all. Replies with the number cleared.
+fn reset(server: &mut Server, named: &[Bytes]) -> Reply {
+    let events = &mut server.latency.0;
+    let is_named = |event: &str| {
+        named.is_empty() || named.iter().any(|name| name.eq_ignore_ascii_case(event.as_bytes()))
+    };
+    let gone: Vec<&'static str> = events.keys().copied().filter(|event| is_named(event)).collect();
+    gone.iter().for_each(|event| drop(events.remove(event)));
+    Reply::Integer(gone.len() as i64)
+}
+
+/// LATENCY HISTOGRAM for the named commands and their subcommands, or for all commands.
+fn histogram(server: &Server, named: &[Bytes]) -> Reply {
+    let ran: Vec<(&str, u64)> = server
+        .stats
+        .commands()
+        .filter(|(_, calls)| calls.run > 0 && server.config.latency_tracking.is_on())
+        .map(|(name, calls)| (name, calls.run))
+        .collect();
+    let line = |&(name, calls): &(&str, u64)| {
+        let number = |number: u64| Reply::Integer(number as i64);
+        let levels = server.stats.times().levels(name, calls);
+        let levels = levels.into_iter().map(|(us, count)| (number(us), number(count))).collect();
+        let told = vec![
+            (Reply::bulk("calls"), number(calls)),
+            (Reply::bulk("histogram_usec"), Reply::Map(levels)),
+        ];
+        (Reply::bulk(name.to_owned()), Reply::Map(told))
+    };
+    if named.is_empty() {
+        return Reply::Map(ran.iter().map(line).collect());
+    }
+    let is_of = |name: &str, wanted: &[u8]| {
+        let parent = name.split('|').next().unwrap_or(name);
+        [name, parent].iter().any(|name| wanted.eq_ignore_ascii_case(name.as_bytes()))
+    };
+    let of = |wanted: &Bytes| {
+        let own = ran.iter().filter(|(name, _)| is_of(name, wanted));
+        own.map(line).collect::<Vec<_>>()
+    };
+    Reply::Map(named.iter().flat_map(of).collect())
+}

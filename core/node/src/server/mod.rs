@@ -1,0 +1,471 @@
+//! One simulated redis-server, without any cluster logic.
+//!
+//! The server accepts clients, checks and executes their commands, and propagates writes to
+//! replicas and to disk. Everything that involves other cluster nodes is delegated to its `Mode`.
+//!
+//! | file | concern |
+//! |---|---|
+//! | `mode` | the questions that it asks of its part in a cluster |
+//! | `connection`, `client`, `address`, `login` | connections, and who is behind them |
+//! | `acl` | users, and what each of them may do |
+//! | `call`, `transaction`, `watch` | the way of a call, and of several together |
+//! | `pause`, `blocked`, `wait`, `await_keys` | calls that wait |
+//! | `commands` | the table of commands, and those that need few words |
+//! | `client_list`, `monitor`, `slow_log` | clients that look at clients |
+//! | `tracking` | clients that keep values, and hear when these change |
+//! | `script` | scripts in Lua |
+//! | `pubsub` | channels and messages |
+//! | `follow_master` | a replica: it copies its master |
+//! | `feed_replicas`, `snapshot`, `replication` | a master: replicas, stream of writes, backlog |
+//! | `move_keys`, `migrate` | MIGRATE: keys that leave for another server |
+//! | `whole_slots` | keys that leave with their slots |
+//! | `persistence` | what survives |
+//! | `config`, `process`, `info` | settings, and what it says of itself |
+//! | `latency` | how long calls take, and what held the process up |
+//! | `memory` | what takes how much, the limit, and which keys go |
+//! | `debug` | disturbing it |
+
+mod acl;
+mod address;
+mod auth;
+mod blocking;
+mod client;
+mod client_pause;
+mod commands;
+mod config;
+mod connection;
+mod debug;
+mod dispatch;
+mod info;
+mod latency;
+mod memory;
+mod migrate;
+mod mode;
+mod monitor;
+mod notify;
+mod persistence;
+mod process;
+mod pubsub;
+mod replication;
+mod scripting;
+mod slot_migration;
+mod slow_log;
+#[cfg(test)]
+mod test_client;
+mod tracking;
+mod transaction;
+mod watch;
+
+use hashslot_base::{Addr, ByConn, ConnId, Dice, NodeId, Span, Time};
+use hashslot_store::{Keyspace, Role, Weighs};
+
+use crate::io::fact::Fact;
+use crate::io::notice::{LoadedFrom, Notice};
+use crate::io::{Effect, Effects, Input, Packet};
+
+pub use address::ip_text;
+pub use client::{Asking, Client, Reads};
+pub use client_pause::{Kind as Held, Purpose};
+pub use commands::additions::{Additions, is_meant};
+pub use commands::client::read_timeout;
+pub use commands::help::lines as help_lines;
+pub use commands::pubsub::is_about_shard_channels;
+pub use commands::{Asked, specs, wrong_subcommand};
+pub use config::broken_rule::BrokenRule;
+pub use config::profile::Profile;
+pub use config::version::{UnknownVersion, Version};
+pub use config::{ConfError, Config, Endpoint, Switch};
+pub use info::Gauges;
+pub use info::info_text;
+pub use mode::{Mode, NO_CLUSTER, Reach};
+pub use persistence::{End, Found, Fsync};
+pub use process::process_id;
+pub use replication::wait::Confirmed;
+pub use replication::{LinkPhase, Replication};
+pub use slot_migration::Heard;
+
+use acl::Acl;
+use blocking::Blocked;
+use client::Call;
+use client_pause::Pauses;
+use connection::{Conn, Outbox};
+use debug::keys::ActiveExpire;
+use latency::Latency;
+use memory::evict::{self, Evictions};
+use migrate::Migrations;
+use persistence::Disk;
+use process::Process;
+use process::stats::{Stat, Stats};
+use pubsub::PubSub;
+use replication::{failover, replicaof};
+use scripting::Scripts;
+use slow_log::SlowLog;
+use tracking::Tracking;
+use watch::Watches;
+
+/// Whether a connection ended because it was refused.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Refused {
+    Yes,
+    No,
+}
+
+/// The parameters from which a `Server` is created.
+pub struct Start {
+    pub addr: Addr,
+    pub seed: u64,
+    /// The number of earlier starts of this node.
+    pub incarnation: u32,
+    pub config: Config,
+    pub profile: Profile,
+    pub now: Time,
+    pub dice: Dice,
+    pub role: Role,
+    /// The dataset loaded from disk.
+    pub found: Found,
+}
+
+/// The state of one redis-server process.
+#[derive(Clone, Debug)]
+pub struct Server {
+    config: Config,
+    /// The configuration file: the settings for the next start.
+    config_file: Config,
+    profile: Profile,
+    dice: Dice,
+    /// The RNG for sampling keys. It is separate, so that RANDOMKEY and eviction do not disturb
+    /// other random choices.
+    key_dice: Dice,
+    now: Time,
+    ticks: u64,
+    /// The address and ports on which the server listens.
+    listens_at: Addr,
+    role: Role,
+    process: Process,
+    stats: Stats,
+    conns: ByConn<Conn>,
+    /// The number of outgoing connections opened so far; the source of connection IDs.
+    conns_opened: u32,
+    /// The last client ID that was allocated.
+    clients_numbered: u64,
+    outbox: Outbox,
+    pauses: Pauses,
+    blocked: Blocked,
+    watches: Watches,
+    pubsub: PubSub,
+    tracking: Tracking,
+    /// The MONITOR clients, in the order in which they started monitoring.
+    monitors: Vec<ConnId>,
+    slow_log: SlowLog,
+    acl: Acl,
+    latency: Latency,
+    scripts: Scripts,
+    migrations: Migrations,
+    /// The connection on which the process is about to block, and the timeout (MIGRATE).
+    waits_for: Option<(ConnId, Span)>,
+    replication: Replication,
+    swap: Option<failover::Swap>,
+    /// The writes of the current command that are still to be propagated.
+    unit: Vec<Call>,
+    keyspace: Keyspace,
+    active_expire: ActiveExpire,
+    evictions: Evictions,
+    disk: Disk,
+    /// The effects produced by the current input.
+    out: Effects,
+}
+
+const TICKS_PER_SECOND: u64 = 10;
+
+impl Server {
+    pub fn new(start: Start) -> Server {
+        let Start { addr, seed, incarnation, config, profile, now, mut dice, role, found } = start;
+        let mut replication = Replication::new(&mut dice);
+        if let Some(history) = found.history {
+            replication.recall(history, role, now.seconds());
+        }
+        Server {
+            slow_log: SlowLog::new(&config),
+            acl: Acl::new(&config),
+            latency: Latency::default(),
+            config_file: config.clone(),
+            config,
+            profile,
+            dice,
+            key_dice: Dice::new(seed, &format!("keys {}", addr.port), incarnation),
+            now,
+            ticks: 0,
+            listens_at: addr,
+            role,
+            process: Process::new(seed, addr.port, incarnation, now),
+            stats: Stats::default(),
+            conns: ByConn::default(),
+            conns_opened: 0,
+            clients_numbered: 0,
+            outbox: Outbox::default(),
+            pauses: Pauses::default(),
+            blocked: Blocked::default(),
+            watches: Watches::default(),
+            pubsub: PubSub::default(),
+            tracking: Tracking::default(),
+            monitors: Vec::new(),
+            scripts: Scripts::default(),
+            migrations: Migrations::default(),
+            waits_for: None,
+            replication,
+            swap: None,
+            unit: Vec::new(),
+            disk: Disk::new(&found, now.seconds()),
+            keyspace: found.keyspace,
+            active_expire: ActiveExpire::On,
+            evictions: Evictions::default(),
+            out: Effects::default(),
+        }
+    }
+
+    /// Swaps the effect buffer with `out`. Call it before and after handling an input.
+    pub fn exchange(&mut self, out: &mut Effects) {
+        std::mem::swap(&mut self.out, out);
+    }
+
+    /// Sets the current time for everything that follows.
+    pub fn set_now(&mut self, now: Time) {
+        self.now = now;
+    }
+
+    /// Handles an input on a client, replication or migration connection.
+    pub fn handle(&mut self, mode: &mut dyn Mode, input: Input) {
+        match input {
+            Input::Accepted { conn, from, host, .. } => {
+                self.accept_client(mode.links(), conn, (from, host));
+            }
+            Input::LinkUp { conn } => match self.conns.get(conn) {
+                Some(Conn::ToMaster) => self.on_source_link_up(conn),
+                Some(Conn::ToTarget) => self.send_keys(mode, conn),
+                Some(Conn::ToTaker(_)) => mode.hear_taker(self, conn, Heard::LinkUp),
+                Some(Conn::FromClient(_) | Conn::FromReplica(_)) | None => {}
+            },
+            Input::LinkRefused { conn } => self.on_link_end(mode, conn, Refused::Yes),
+            Input::LinkClosed { conn } => self.on_link_end(mode, conn, Refused::No),
+            Input::Received { conn, packet } => self.on_packet(mode, conn, packet),
+            Input::GaveUp { conn } => self.on_target_silent(mode, conn),
+            Input::Started | Input::Tick => {}
+        }
+    }
+
+    /// Logs the last startup messages and resumes the configured replication role.
+    pub fn announce(&mut self, expected: Expected) {
+        let from = if self.config.append_only.is_on() {
+            LoadedFrom::AppendOnlyFile
+        } else {
+            LoadedFrom::Snapshot
+        };
+        let keys = self.keyspace.len() as u64;
+        if keys > 0 || expected == Expected::Data {
+            self.log(Notice::Loaded { keys, from });
+        }
+        self.log(Notice::Ready);
+        replicaof::resume_role(self);
+    }
+
+    /// Runs the periodic tasks, ten times a second (`serverCron`).
+    pub fn tick(&mut self) {
+        self.ticks += 1;
+        self.stats.sample(self.now_ms());
+        self.expire_keys();
+        tracking::hold_to_limit(self);
+        self.persist();
+        self.check_pause();
+        if self.is_new_second() {
+            self.source_round();
+            self.sink_round();
+            self.close_unused_targets();
+            self.close_idle_clients();
+        }
+    }
+
+    /// Whether the once-a-second tasks are due in this cron run.
+    pub fn is_new_second(&self) -> bool {
+        self.ticks.is_multiple_of(TICKS_PER_SECOND)
+    }
+
+    /// Serves unblocked clients and flushes replies at the end of an event loop iteration
+    /// (`beforeSleep`).
+    pub fn before_sleep(&mut self, mode: &mut dyn Mode) {
+        if self.scripts.are_busy() {
+            return self.flush_clients();
+        }
+        evict::follow_limit(self);
+        failover::advance_swap(self);
+        self.settle_waits();
+        self.serve_ready_keys();
+        self.serve_woken_clients(mode);
+        if !self.check_pause() {
+            self.ask_for_acks();
+        }
+        tracking::tell_of_prefixes(self);
+        self.flush_clients();
+        if let Some((conn, span)) = self.waits_for.take() {
+            self.out.push(Effect::Busy { span, awaits: Some(conn) });
+        }
+    }
+
+    fn on_link_end(&mut self, mode: &mut dyn Mode, conn: ConnId, refused: Refused) {
+        match self.conns.get(conn) {
+            Some(Conn::ToTarget) => self.on_target_lost(mode, conn, refused),
+            Some(Conn::ToTaker(_)) => self.on_taker_lost(mode, conn),
+            Some(_) => self.end_link(conn, refused),
+            None => {}
+        }
+    }
+
+    /// Handles the end of a client, replica or master connection.
+    fn end_link(&mut self, conn: ConnId, refused: Refused) {
+        if refused == Refused::No {
+            self.stats.count(Stat::Reads);
+        }
+        match self.conns.get(conn) {
+            Some(Conn::ToMaster) => {
+                self.conns.remove(conn);
+                self.on_source_link_closed(refused);
+            }
+            Some(Conn::FromClient(_) | Conn::FromReplica(_)) => {
+                self.on_replica_closed(conn);
+                self.forget_client(conn);
+            }
+            Some(Conn::ToTarget | Conn::ToTaker(_)) | None => {}
+        }
+    }
+
+    fn on_packet(&mut self, mode: &mut dyn Mode, conn: ConnId, packet: Packet) {
+        match (packet, self.conns.get(conn)) {
+            (Packet::Client(bytes), Some(Conn::ToTarget)) => {
+                self.on_target_bytes(mode, conn, &bytes);
+            }
+            (Packet::Client(bytes), Some(Conn::ToTaker(_))) => {
+                self.on_taker_bytes(mode, conn, &bytes);
+            }
+            (Packet::Client(bytes), Some(_)) => self.on_client_bytes(mode, conn, &bytes),
+            (Packet::Replication(part), Some(Conn::ToMaster)) => {
+                self.on_source_part(mode, conn, part);
+            }
+            (Packet::Replication(part), Some(_)) => self.on_replica_part(conn, part),
+            (Packet::Bus(_), _) | (_, None) => {}
+        }
+    }
+
+    /// Changes a setting and applies it. The error message describes the valid values.
+    pub fn configure(&mut self, name: &str, value: &str) -> Result<(), String> {
+        self.config.set(name, value)?;
+        self.follow_settings();
+        Ok(())
+    }
+
+    /// Applies changed settings to the subsystems that cache them.
+    fn follow_settings(&mut self) {
+        if self.config.memory_max == 0 {
+            self.keyspace.set_weighs(Weighs::WhenAsked);
+        }
+        self.slow_log.follow(&self.config);
+        self.acl.follow(&self.config);
+        self.replication.resize_backlog(&mut self.config.repl_backlog_bytes);
+    }
+
+    /// Allocates the ID for a new outgoing connection.
+    pub fn next_conn(&mut self) -> ConnId {
+        self.conns_opened += 1;
+        ConnId(self.conns_opened)
+    }
+}
+
+/// Whether a starting server expects data from an earlier run on its disk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Expected {
+    Data,
+    Nothing,
+}
+
+/// The interface for the server's `Mode`.
+impl Server {
+    /// Whether a busy script is blocking the server.
+    pub fn is_busy(&self) -> bool {
+        self.scripts.are_busy()
+    }
+
+    pub fn out(&mut self) -> &mut Effects {
+        &mut self.out
+    }
+
+    fn log(&mut self, notice: Notice) {
+        self.out.note(Fact::Logged(notice));
+    }
+
+    pub fn dice(&mut self) -> &mut Dice {
+        &mut self.dice
+    }
+
+    pub fn now(&self) -> Time {
+        self.now
+    }
+
+    pub fn now_ms(&self) -> u64 {
+        self.now.millis()
+    }
+
+    pub fn config(&self) -> &Config {
+        &self.config
+    }
+
+    /// The settings for the next start: those of this start, or those saved by CONFIG REWRITE.
+    pub fn config_file(&self) -> &Config {
+        &self.config_file
+    }
+
+    /// The profile of the simulated server version.
+    pub fn profile(&self) -> &Profile {
+        &self.profile
+    }
+
+    /// The run ID of this process.
+    pub fn run_id(&self) -> NodeId {
+        self.process.run_id()
+    }
+
+    pub fn listens_at(&self) -> Addr {
+        self.listens_at
+    }
+
+    pub fn keyspace(&self) -> &Keyspace {
+        &self.keyspace
+    }
+
+    pub fn replication(&self) -> &Replication {
+        &self.replication
+    }
+
+    /// The number of commands processed since the start or CONFIG RESETSTAT.
+    pub fn commands_processed(&self) -> u64 {
+        self.stats.of(Stat::Commands)
+    }
+
+    /// Sets the server's role: master or replica.
+    pub fn set_role(&mut self, role: Role) {
+        self.role = role;
+    }
+
+    fn is_replica(&self) -> bool {
+        self.role == Role::Replica
+    }
+
+    /// Whether the server is quiescent: no pause, blocked client, monitor, tracking client, pending
+    /// output, blocking MIGRATE or busy script.
+    pub fn is_calm(&self) -> bool {
+        !self.pauses.any()
+            && self.blocked.is_empty()
+            && self.monitors.is_empty()
+            && !self.tracking.is_on()
+            && self.outbox.is_empty()
+            && self.waits_for.is_none()
+            && !self.scripts.are_busy()
+    }
+}

@@ -1,0 +1,102 @@
+//! The hooks through which a server delegates to its cluster or Sentinel logic.
+//!
+//! A redis-server handles clients, keys, its master and its replicas. Everything that concerns
+//! other servers sharing the keyspace is behind the `Mode` trait.
+
+use bytes::Bytes;
+use hashslot_base::ConnId;
+use hashslot_store::{Reply, Spec, unknown_command};
+
+use super::Server;
+use super::commands::Asked;
+use super::commands::additions::Additions;
+use super::slot_migration::Heard;
+use crate::io::bus_message::Publication;
+
+/// The error of cluster commands when cluster support is disabled.
+pub const NO_CLUSTER: &str = "ERR This instance has cluster support disabled";
+
+/// The scope of a pub/sub message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reach {
+    /// Subscribers on all nodes (PUBLISH).
+    Everybody,
+    /// Subscribers on the nodes of this shard (SPUBLISH).
+    Shard,
+}
+
+/// The behavior that depends on how a server runs: cluster, Sentinel or standalone. The default
+/// methods are those of a standalone server.
+pub trait Mode {
+    /// Returns the redirection or cluster error if this node cannot serve `calls`: the command
+    /// itself or, for EXEC, all queued commands.
+    fn redirect(
+        &self,
+        _server: &Server,
+        _command: &Spec,
+        _calls: &[Asked<'_>],
+        _client: ConnId,
+    ) -> Option<Reply> {
+        None
+    }
+
+    /// Returns the redirection or cluster error for a client that is blocked on a key this node no
+    /// longer serves.
+    fn turns_away(
+        &self,
+        _server: &Server,
+        _client: ConnId,
+        _command: &Spec,
+        _key: &Bytes,
+    ) -> Option<Reply> {
+        None
+    }
+
+    /// Returns the commands that this version adds or overrides.
+    fn additions(&self) -> Additions;
+
+    /// Whether the command with this name is looked up in the server's command tables.
+    fn keeps(&self, _command: &[u8]) -> bool {
+        true
+    }
+
+    /// Looks up a command for which `keeps` is false. `Err` is the error reply.
+    fn find(&self, args: &[Bytes]) -> Result<&'static Spec, Reply> {
+        Err(unknown_command(args))
+    }
+
+    /// Returns the mode's own commands, such as the subcommands of CLUSTER.
+    fn commands(&self) -> Vec<&'static Spec>;
+
+    /// Executes one of the mode's own commands. If the command blocks the client, the returned
+    /// reply is discarded.
+    fn run(
+        &mut self,
+        server: &mut Server,
+        command: &'static Spec,
+        client: ConnId,
+        args: &[Bytes],
+    ) -> Reply;
+
+    /// Applies a command from the master's replication stream that is not a data or server command.
+    fn obey(&mut self, _server: &mut Server, _args: &[Bytes]) {}
+
+    /// Handles an event on the connection to the target of an atomic slot migration.
+    fn hear_taker(&mut self, _server: &mut Server, _conn: ConnId, _heard: Heard) {}
+
+    /// Executes a DEBUG subcommand for the cluster bus; `None` if `args` names none.
+    fn debug(&mut self, _server: &mut Server, _client: ConnId, _args: &[Bytes]) -> Option<Reply> {
+        None
+    }
+
+    /// Forwards a locally published message to other nodes.
+    fn publish(&mut self, _server: &mut Server, _said: Publication, _reach: Reach) {}
+
+    /// Applies the server's changed settings.
+    fn follow_settings(&mut self, _server: &mut Server) {}
+
+    /// Returns the number of connections with other nodes, open or expected.
+    fn links(&self) -> u64 {
+        0
+    }
+}

@@ -1,0 +1,406 @@
+//! Persistence: the AOF and RDB contents that a restarted process loads.
+//!
+//! The problem: what survives a failure depends on the settings and on whether the process or the
+//! machine died. The idea: the disk holds three keyspaces, which are cheap to copy: the contents of
+//! the append-only file (AOF), its fsynced part, and the last snapshot (RDB file). The AOF equals
+//! the in-memory keyspace until keys are dropped without being logged; from then on it is a
+//! separate keyspace to which every write is applied as well.
+//!
+//! The rule (Redis 7.0, `aof.c: flushAppendOnlyFile`, `rdb.c: rdbSaveInfoAuxFields`, `server.c:
+//! serverCron, loadDataFromDisk, prepareForShutdown, finishShutdown`, `replication.c:
+//! readSyncBulkPayload`):
+//! 1. With `appendonly yes`, a start loads only the AOF. Each write reaches the kernel before its
+//!    reply, so a process crash loses nothing. A machine crash loses what was not fsynced: up to a
+//!    second with `appendfsync everysec`, up to 30 seconds with `no`, nothing with `always`. An AOF
+//!    that is no longer written stays unchanged. Keys dropped with their slot, or by resetting a
+//!    replica, are not logged, so they reappear after a restart. A full resync rewrites the AOF.
+//! 2. Otherwise a start loads the last snapshot, if there is one. Snapshots are made by SAVE,
+//!    BGSAVE, a save point (a number of changes within a number of seconds), and by SHUTDOWN if
+//!    there are save points.
+//! 3. A snapshot records its replication ID and offset if there was a backlog. A replica that
+//!    starts from it resumes there; a master starts a new history and keeps the old ID as its
+//!    secondary ID. The snapshot that a replica receives in a full resync replaces its last one.
+//! 4. SHUTDOWN pauses writes and waits for the replicas to catch up, for at most
+//!    `shutdown-timeout`.
+//!
+//! How we differ: there is no file format; saving and loading take no time and never fail; the
+//! kernel writes back exactly every 30 seconds.
+
+use bytes::Bytes;
+use hashslot_base::{ConnId, Slot};
+use hashslot_store::{Categories, Context, Flags, Group, Keyspace, Reply, Role, Spec};
+
+use super::Server;
+use super::client_pause::{Kind, Purpose};
+use super::commands::{ADMIN, ADMIN_WITH_DATA, ANY_DATA, Done, Run, ServerRow};
+use super::connection::Answer;
+use super::replication::Attached;
+use crate::io::Effect;
+use crate::io::fact::Fact;
+use crate::io::notice::Notice;
+use crate::io::repl_message::ReplId;
+
+/// The `appendfsync` policy: when the append-only file is synced to disk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fsync {
+    /// `everysec`: once a second.
+    EverySecond,
+    /// `always`: before each write is answered.
+    Always,
+    /// `no`: only when the kernel writes back, every 30 seconds.
+    Never,
+}
+
+/// The kind of failure that ended a process, which decides what survives on disk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum End {
+    /// Only the process ended: everything written to the kernel survives.
+    Process,
+    /// The machine failed: only fsynced data survives.
+    Machine,
+}
+
+/// The dataset that a starting server loads from disk.
+#[derive(Clone, Debug, Default)]
+pub struct Found {
+    /// The loaded keys.
+    pub keyspace: Keyspace,
+    /// The replication ID and offset recorded in the snapshot, if any.
+    pub history: Option<(ReplId, u64)>,
+}
+
+/// The AOF and RDB state of one node.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Disk {
+    snapshot: Option<Found>,
+    /// The contents of the AOF, once they differ from the in-memory keyspace.
+    appended: Option<Keyspace>,
+    forced: Keyspace,
+    forced_at_s: u64,
+    saved_at_s: u64,
+    saves: u64,
+    changes_saved: u64,
+    closing: Option<Closing>,
+}
+
+/// A SHUTDOWN that is waiting for replicas to catch up.
+#[derive(Clone, Copy, Debug)]
+struct Closing {
+    until_ms: u64,
+    save: Save,
+}
+
+/// Whether a SHUTDOWN saves a snapshot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Save {
+    IfThereArePoints,
+    Yes,
+    No,
+}
+
+const WRITE_BACK_S: u64 = 30;
+
+impl Disk {
+    pub(super) fn new(found: &Found, now_s: u64) -> Disk {
+        let forced = found.keyspace.clone();
+        let snapshot = Some(found.clone());
+        Disk { snapshot, forced, forced_at_s: now_s, saved_at_s: now_s, ..Disk::default() }
+    }
+
+    pub(super) fn saved_at_s(&self) -> u64 {
+        self.saved_at_s
+    }
+
+    pub(super) fn saves(&self) -> u64 {
+        self.saves
+    }
+}
+
+/// Validates and normalizes the `save` setting, which must be pairs of numbers.
+pub(super) fn check_save_points(text: &str) -> Result<String, &'static str> {
+    let words: Vec<&str> = text.split_ascii_whitespace().collect();
+    let is_number = |(place, word): (usize, &&str)| {
+        let least = if place % 2 == 0 { 1 } else { 0 };
+        word.parse::<i32>().is_ok_and(|number| number >= least)
+    };
+    if words.len() % 2 == 1 || !words.iter().enumerate().all(is_number) {
+        return Err("Invalid save parameters");
+    }
+    Ok(words.join(" "))
+}
+
+impl Server {
+    /// Returns the dataset that a restart after a failure of kind `end` would load.
+    pub fn on_disk(&self, end: End) -> Found {
+        if !self.config_file.append_only.is_on() {
+            return self.disk.snapshot.clone().unwrap_or_default();
+        }
+        let forced = end == End::Process || self.config.append_fsync == Fsync::Always;
+        let all = forced && self.config.append_only.is_on();
+        let keyspace = if all { self.appended() } else { &self.disk.forced };
+        Found { keyspace: keyspace.clone(), history: None }
+    }
+
+    /// Returns the contents of the AOF.
+    pub(super) fn appended(&self) -> &Keyspace {
+        self.disk.appended.as_ref().unwrap_or(&self.keyspace)
+    }
+
+    /// Detaches the AOF from the keyspace. Call it before dropping keys without logging their
+    /// deletion.
+    pub(super) fn leave_in_file(&mut self) {
+        if self.config.append_only.is_on() && self.disk.appended.is_none() {
+            self.disk.appended = Some(self.keyspace.clone());
+        }
+    }
+
+    /// Drops all keys without logging or propagating it.
+    pub fn drop_all_keys(&mut self) {
+        self.leave_in_file();
+        let before = self.keyspace.clone();
+        self.keyspace.clear();
+        self.touch_all_keys(&before);
+    }
+
+    /// Drops the keys of `slots`. In Redis 7.0 this bypasses replicas, WATCH and the AOF.
+    pub fn drop_slots(&mut self, slots: &[Slot]) {
+        if slots.is_empty() {
+            return;
+        }
+        if !self.profile().lost_keys_are_told {
+            self.leave_in_file();
+        }
+        let dropped: Vec<Bytes> =
+            slots.iter().flat_map(|&slot| self.keyspace.remove_slot(slot)).collect();
+        self.out.note(Fact::KeysDropped { count: dropped.len() as u64 });
+        if self.profile().lost_keys_are_told {
+            self.touch_keys(&dropped);
+            let delete = |key: Bytes| [Bytes::from_static(b"DEL"), key].into();
+            self.propagate(dropped.into_iter().map(delete).collect());
+        }
+    }
+
+    /// Applies write commands to the AOF, if it is detached from the keyspace.
+    pub(super) fn append<'a>(&mut self, calls: impl IntoIterator<Item = &'a [Bytes]>) {
+        let Some(file) = &mut self.disk.appended else { return };
+        let mut context = Context::new(self.now, Role::Applying);
+        for call in calls {
+            hashslot_store::execute(file, &mut context, call);
+        }
+    }
+
+    /// Rewrites the AOF from the in-memory keyspace.
+    pub(super) fn rewrite_file(&mut self) {
+        self.disk.appended = None;
+    }
+
+    /// Completes a pending SHUTDOWN and, once a second, fsyncs the AOF and checks the save points.
+    pub(super) fn persist(&mut self) {
+        self.close_if_ready();
+        if !self.is_new_second() {
+            return;
+        }
+        let now_s = self.now.seconds();
+        let due = match self.config.append_fsync {
+            Fsync::EverySecond | Fsync::Always => true,
+            Fsync::Never => now_s.saturating_sub(self.disk.forced_at_s) >= WRITE_BACK_S,
+        };
+        if !self.config.append_only.is_on() {
+            self.rewrite_file();
+        } else if due {
+            self.disk.forced = self.appended().clone();
+            self.disk.forced_at_s = now_s;
+        }
+        let (changes, passed_s) = (self.unsaved(), now_s.saturating_sub(self.disk.saved_at_s));
+        let is_due = |&(seconds, least): &(u64, u64)| changes >= least && passed_s > seconds;
+        if changes > 0
+            && let Some((seconds, _)) = self.config.save_points().into_iter().find(is_due)
+        {
+            self.log(Notice::SavePoint { changes, seconds });
+            self.save_aside();
+        }
+    }
+
+    /// Returns the number of changes since the last snapshot.
+    pub(super) fn unsaved(&self) -> u64 {
+        self.stats.changes() - self.disk.changes_saved
+    }
+
+    fn save_aside(&mut self) {
+        self.log(Notice::SaveBegun);
+        self.make_snapshot();
+        self.log(Notice::SaveDone);
+    }
+
+    /// Returns the keys of the last snapshot.
+    pub(super) fn snapshot_keys(&self) -> Keyspace {
+        self.disk.snapshot.as_ref().map_or_else(Keyspace::new, |found| found.keyspace.clone())
+    }
+
+    /// Saves a snapshot, with the replication ID and offset if there is a backlog (rule 3).
+    pub(super) fn make_snapshot(&mut self) {
+        let replication = &self.replication;
+        let place = (replication.replid, replication.offset);
+        let history = replication.backlog.is_some().then_some(place);
+        self.disk.snapshot = Some(Found { keyspace: self.keyspace.clone(), history });
+        self.disk.saved_at_s = self.now.seconds();
+        self.disk.changes_saved = self.stats.changes();
+        self.disk.saves += 1;
+    }
+
+    /// Stores the dataset just received from the master as the last snapshot (rule 3).
+    pub(super) fn keep_received_snapshot(&mut self) {
+        let history = Some((self.replication.replid, self.replication.offset));
+        self.disk.snapshot = Some(Found { keyspace: self.keyspace.clone(), history });
+    }
+
+    fn close(&mut self, save: Save) {
+        self.tell_of_replicas();
+        let points = !self.config.save_points().is_empty();
+        if self.config.append_only.is_on() {
+            self.disk.forced = self.appended().clone();
+            self.log(Notice::AofForced);
+        }
+        if save == Save::Yes || (save == Save::IfThereArePoints && points) {
+            self.log(Notice::FinalSave);
+            self.make_snapshot();
+            self.log(Notice::Saved);
+        }
+        self.log(Notice::Bye);
+        self.out.push(Effect::Exit);
+    }
+
+    /// Logs the lagging replicas and the number of replicas in sync at shutdown.
+    fn tell_of_replicas(&mut self) {
+        let end = self.replication.offset;
+        let lagging = self.replication.attached(self.now.seconds()).filter(|one| one.acked != end);
+        for Attached { addr: replica, state, acked, lag_s } in lagging {
+            let behind = end.saturating_sub(acked);
+            let lags = Notice::ReplicaLags { replica, behind, lag_s, state };
+            self.out.note(Fact::Logged(lags));
+        }
+        let (ready, all) = self.replication.ready_to_close();
+        if all > 0 {
+            self.log(Notice::ReplicasInSync { ready, all });
+        }
+    }
+
+    /// Completes a pending SHUTDOWN once all replicas have caught up or the timeout has passed
+    /// (rule 4).
+    fn close_if_ready(&mut self) {
+        let Some(Closing { until_ms, save }) = self.disk.closing else { return };
+        let (ready, all) = self.replication.ready_to_close();
+        if ready == all || self.now_ms() >= until_ms {
+            self.disk.closing = None;
+            self.close(save);
+        }
+    }
+}
+
+const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'static str) -> Spec {
+    const COMMON: Spec = Spec { flags: ADMIN_WITH_DATA, group: Group::Server, ..Spec::BLANK };
+    Spec { name, arity, usage, summary, ..COMMON }
+}
+
+pub(super) const ROWS: &[ServerRow] = &[
+    ServerRow {
+        spec: Spec {
+            flags: ADMIN_WITH_DATA.with(Flags::NO_MULTI),
+            ..spec("save", 1, "", "Make a snapshot of the keys.")
+        },
+        run: Run::Reply(|server, _, _| {
+            server.make_snapshot();
+            server.log(Notice::Saved);
+            Ok(Reply::ok())
+        }),
+    },
+    ServerRow {
+        spec: spec("bgsave", -1, "[SCHEDULE]", "Make a snapshot of the keys aside."),
+        run: Run::Reply(|server, _, args| {
+            match &args[1..] {
+                [] => {}
+                [word] if word.eq_ignore_ascii_case(b"SCHEDULE") => {}
+                _ => return Err(Reply::syntax_error()),
+            }
+            server.save_aside();
+            Ok(Reply::simple("Background saving started"))
+        }),
+    },
+    ServerRow {
+        spec: spec("bgrewriteaof", 1, "", "Write the append-only file anew."),
+        run: Run::Reply(|server, _, _| {
+            server.rewrite_file();
+            server.out.note(Fact::FileRewritten { keys: server.keyspace.len() as u64 });
+            Ok(Reply::simple("Background append only file rewriting started"))
+        }),
+    },
+    ServerRow {
+        spec: Spec {
+            flags: ANY_DATA.with(Flags::FAST),
+            tips: &["nondeterministic_output"],
+            categories: Some(Categories::ADMIN.with(Categories::DANGEROUS)),
+            ..spec("lastsave", 1, "", "When the last snapshot was made.")
+        },
+        run: Run::Reply(|server, _, _| Ok(Reply::Integer(server.disk.saved_at_s as i64))),
+    },
+    ServerRow {
+        spec: Spec {
+            flags: ADMIN.with(Flags::NO_MULTI).with(Flags::ALLOW_BUSY),
+            ..spec("shutdown", -1, "[NOSAVE | SAVE] [NOW] [FORCE] [ABORT]", "End the process.")
+        },
+        run: Run::Answer(shutdown),
+    },
+];
+
+fn shutdown(server: &mut Server, _: ConnId, args: &[Bytes]) -> Done {
+    let mut words: Vec<String> =
+        args[1..].iter().map(|word| String::from_utf8_lossy(word).to_ascii_lowercase()).collect();
+    let mut take = |word: &str| {
+        let before = words.len();
+        words.retain(|known| known != word);
+        words.len() < before
+    };
+    let (save, no_save) = (take("save"), take("nosave"));
+    let (now, abort) = (take("now"), take("abort"));
+    let force = take("force");
+    if !words.is_empty() || (save && no_save) || (abort && (save || no_save || now || force)) {
+        return Err(Reply::syntax_error());
+    }
+    if abort {
+        return server.abort_shutdown().map(Answer::One);
+    }
+    if let Some(error) = server.scripts.refusal().filter(|_| !no_save) {
+        return Err(error);
+    }
+    let save = match (save, no_save) {
+        (true, _) => Save::Yes,
+        (false, true) => Save::No,
+        (false, false) => Save::IfThereArePoints,
+    };
+    server.log(Notice::ShutdownAsked);
+    let (ready, all) = server.replication.ready_to_close();
+    if now || ready == all {
+        server.close(save);
+    } else {
+        server.await_replicas(save);
+    }
+    Ok(Answer::Nothing)
+}
+
+impl Server {
+    fn await_replicas(&mut self, save: Save) {
+        let until_ms = self.now_ms() + self.config.shutdown_timeout_s * 1_000;
+        self.log(Notice::WaitsForReplicas);
+        self.disk.closing = Some(Closing { until_ms, save });
+        self.pause_clients(Purpose::Shutdown, Kind::Writes, u64::MAX);
+        self.replication.want_acks();
+    }
+
+    fn abort_shutdown(&mut self) -> Result<Reply, Reply> {
+        if self.disk.closing.take().is_none() {
+            return Err(Reply::error("ERR No shutdown in progress."));
+        }
+        self.unpause_clients(Purpose::Shutdown);
+        Ok(Reply::ok())
+    }
+}

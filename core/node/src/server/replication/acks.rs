@@ -1,0 +1,39 @@
+//! Replica acknowledgments, as tracked by the master.
+//!
+//! The rule (Redis 7.0, `replication.c: replicationCountAcksByOffset,
+//! replicationSendAck`; `server.c: beforeSleep, sendGetackToReplicas`): a replica acknowledges its
+//! offset once a second. For a faster answer, the master writes REPLCONF GETACK to the stream
+//! before the event loop sleeps, and each replica replies when it reaches that point. GETACK counts
+//! toward the offset; the reply is the offset before it.
+
+use bytes::Bytes;
+
+use super::Replication;
+use super::replica_link::Replica;
+
+/// Whether a REPLCONF GETACK must be sent to the replicas.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::server) enum Acks {
+    Known,
+    Wanted,
+}
+
+pub(in crate::server) const GETACK: [&[u8]; 3] = [b"REPLCONF", b"GETACK", b"*"];
+
+/// Whether a command of the replication stream is REPLCONF GETACK.
+pub(in crate::server) fn is_getack(args: &[Bytes]) -> bool {
+    args.len() == GETACK.len() && args.iter().zip(GETACK).all(|(arg, word)| arg == word)
+}
+
+impl Replication {
+    /// Schedules a REPLCONF GETACK for the next `before_sleep`.
+    pub fn want_acks(&mut self) {
+        self.acks = Acks::Wanted;
+    }
+
+    /// Returns the number of online replicas that have acknowledged `offset`.
+    pub fn acked_by(&self, offset: u64) -> usize {
+        let has_acked = |replica: &&Replica| replica.is_online() && replica.acked >= offset;
+        self.replicas.iter().filter(has_acked).count()
+    }
+}

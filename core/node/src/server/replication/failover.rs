@@ -1,0 +1,181 @@
+//! The FAILOVER command: a standalone master swaps roles with one of its replicas.
+//!
+//! The rule (Redis 7.0, `replication.c: failoverCommand, updateFailoverStatus, abortFailover,
+//! syncCommand`):
+//! 1. The master pauses writes until a replica has acknowledged the whole stream. After TIMEOUT it
+//!    aborts or, with FORCE, continues without the acknowledgment.
+//! 2. It becomes a replica of that replica and sends PSYNC with the FAILOVER option.
+//! 3. A replica that receives such a PSYNC for its own replication ID becomes a master.
+//! 4. Once the reply arrives, the postponed writes run and get READONLY. If the replica rejects the
+//!    request, or after FAILOVER ABORT, the old master becomes a master again.
+
+use bytes::Bytes;
+use hashslot_base::{Addr, ConnId};
+use hashslot_store::Reply;
+
+use super::replica_link::Replica;
+use super::replicaof::{become_master, become_replica, note_role};
+use crate::io::fact::{Fact, Reassignment};
+use crate::io::notice::Notice;
+use crate::io::repl_message::ReplId;
+use crate::server::Server;
+use crate::server::client_pause::{Kind, Purpose};
+
+/// A FAILOVER in progress.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::server) struct Swap {
+    /// The target replica; `None` accepts any replica.
+    with: Option<Addr>,
+    until_ms: Option<u64>,
+    is_forced: bool,
+}
+
+/// The options of FAILOVER.
+#[derive(Default)]
+struct Wish<'a> {
+    to: Option<(&'a Bytes, i64)>,
+    timeout_ms: Option<u64>,
+    is_forced: bool,
+}
+
+/// Executes FAILOVER on a standalone server. `Err` is the error reply.
+pub(in crate::server) fn command(
+    server: &mut Server,
+    conn: ConnId,
+    args: &[Bytes],
+) -> Result<Reply, Reply> {
+    if matches!(args, [_, word] if word.eq_ignore_ascii_case(b"abort")) {
+        server.swap.as_ref().ok_or_else(|| Reply::error("ERR No failover in progress."))?;
+        abort_swap(server, "Failover manually aborted");
+        return Ok(Reply::ok());
+    }
+    let swap = plan(server, conn, &read_wish(&args[1..])?);
+    let swap = swap.map_err(|why| Reply::error(format!("ERR FAILOVER {why}.")))?;
+    server.swap = Some(swap);
+    note_role(server, Reassignment::SwapBegun, format!("FAILOVER requested to {}.", swap.target()));
+    server.pause_clients(Purpose::Failover, Kind::Writes, u64::MAX);
+    Ok(Reply::ok())
+}
+
+fn read_wish(mut words: &[Bytes]) -> Result<Wish<'_>, Reply> {
+    let mut wish = Wish::default();
+    while let [word, rest @ ..] = words {
+        words = match (&word.to_ascii_lowercase()[..], rest) {
+            (b"timeout", [timeout, rest @ ..]) if wish.timeout_ms.is_none() => {
+                let timeout_ms = hashslot_store::integer_argument(timeout)?;
+                if timeout_ms <= 0 {
+                    return Err(Reply::error("ERR FAILOVER timeout must be greater than 0"));
+                }
+                wish.timeout_ms = Some(timeout_ms.unsigned_abs());
+                rest
+            }
+            (b"to", [host, port, rest @ ..]) if wish.to.is_none() => {
+                wish.to = Some((host, hashslot_store::integer_argument(port)?));
+                rest
+            }
+            (b"force", rest) if !wish.is_forced => {
+                wish.is_forced = true;
+                rest
+            }
+            _ => return Err(Reply::syntax_error()),
+        };
+    }
+    Ok(wish)
+}
+
+fn plan(server: &Server, conn: ConnId, wish: &Wish) -> Result<Swap, &'static str> {
+    let Wish { to, timeout_ms, is_forced } = *wish;
+    let replicas = || server.replication.replicas.iter().filter(|replica| replica.is_attached());
+    let target = to.and_then(|(host, port)| {
+        let addr = Addr::of(server.ip_from(conn, host)?, port.try_into().ok()?);
+        replicas().find(|replica| replica.addr == addr)
+    });
+    let obstacles = [
+        (server.swap.is_some(), "already in progress"),
+        (server.is_replica(), "is not valid when server is a replica"),
+        (replicas().next().is_none(), "requires connected replicas"),
+        (
+            is_forced && (timeout_ms.is_none() || to.is_none()),
+            "with force option requires both a timeout and target HOST and IP",
+        ),
+        (to.is_some() && target.is_none(), "target HOST and PORT is not a replica"),
+        (target.is_some_and(|replica| !replica.is_online()), "target replica is not online"),
+    ];
+    if let Some((_, why)) = obstacles.into_iter().find(|(is_so, _)| *is_so) {
+        return Err(why);
+    }
+    let until_ms = timeout_ms.map(|ms| server.now_ms().saturating_add(ms));
+    Ok(Swap { with: target.map(|replica| replica.addr), until_ms, is_forced })
+}
+
+impl Swap {
+    fn target(self) -> String {
+        self.with.map_or_else(|| "any replica".to_owned(), |to| format!("{}:{}", to.ip, to.port))
+    }
+}
+
+/// Returns the `master_failover_state` field of INFO.
+pub(in crate::server) fn swap_state(server: &Server) -> &'static str {
+    match server.swap.as_ref() {
+        None => "no-failover",
+        Some(_) if server.is_replica() => "failover-in-progress",
+        Some(_) => "waiting-for-sync",
+    }
+}
+
+/// Demotes the master once the target has caught up, or handles the timeout (rules 1 and 2).
+pub(in crate::server) fn advance_swap(server: &mut Server) {
+    let Some(swap) = server.swap else { return };
+    if server.is_replica() {
+        return;
+    }
+    let is_late = swap.until_ms.is_some_and(|until_ms| until_ms <= server.now_ms());
+    let is_ready = |replica: &&Replica| {
+        let is_wanted = swap.with.is_none_or(|with| with == replica.addr);
+        is_wanted && replica.is_attached() && replica.acked == server.replication.offset
+    };
+    let ready = server.replication.replicas.iter().find(is_ready).map(|replica| replica.addr);
+    let (to, lead, why) = match (is_late, swap.with.filter(|_| swap.is_forced), ready) {
+        (true, Some(to), _) => (to, "FAILOVER to", "time out exceeded"),
+        (true, None, _) => return abort_swap(server, "Replica never caught up before timeout"),
+        (false, _, Some(to)) => (to, "Failover target", "is synced"),
+        (false, _, None) => return,
+    };
+    let swap = Swap { with: Some(to), ..swap };
+    server.swap = Some(swap);
+    let line = format!("{lead} {} {why}, failing over.", swap.target());
+    let scope =
+        server.out.begin(Fact::Reassigned { how: Reassignment::Follows(to), line: line.into() });
+    become_replica(server, to);
+    server.out.end(scope);
+}
+
+/// Handles PSYNC FAILOVER (rule 3). Returns whether this server became a master.
+pub(in crate::server) fn accept_swap(server: &mut Server, conn: ConnId, replid: ReplId) -> bool {
+    server.log(Notice::SwapAsked { replid });
+    let accepts = server.config.replica_of.is_some() && replid == server.replication.replid;
+    if accepts {
+        // Promotion drops all replicas, but the requesting connection must stay.
+        let asks = |replica: &mut Replica| replica.conn == conn;
+        let asker = server.replication.replicas.extract_if(.., asks).next();
+        let by = server.line_of(conn);
+        become_master(server);
+        server.replication.replicas.extend(asker);
+        let line = format!("MASTER MODE enabled (failover request from '{by}')");
+        note_role(server, Reassignment::Leads, line);
+    }
+    accepts
+}
+
+pub(in crate::server) fn abort_swap(server: &mut Server, why: &str) {
+    let Some(swap) = server.swap.as_ref() else { return };
+    let line = format!("FAILOVER to {} aborted: {why}", swap.target());
+    note_role(server, Reassignment::SwapAborted, line);
+    become_master(server);
+    end_swap(server);
+}
+
+pub(in crate::server) fn end_swap(server: &mut Server) {
+    server.swap = None;
+    server.unpause_clients(Purpose::Failover);
+}

@@ -1,0 +1,136 @@
+//! Busy scripts: scripts that do not terminate, and SCRIPT KILL.
+//!
+//! The rule (Redis 7.0, `script.c: scriptInterrupt, scriptKill`, `server.c: processCommand`):
+//! 1. While a script runs, no other client is served. After `busy-reply-threshold` the server reads
+//!    commands again, and replies BUSY to all that are not allowed during a busy script.
+//! 2. SCRIPT KILL ends a script, and FUNCTION KILL a function. Once it has written, only SHUTDOWN
+//!    NOSAVE can end it, so that no partial writes become visible.
+//! 3. The cron does not run meanwhile: the server replies to other nodes but initiates nothing.
+//!
+//! How we differ: a script takes no time; one that exceeds the instruction limit is treated as
+//! non-terminating. Its writes stay in memory and are never propagated. A replica keeps applying
+//! its master's stream.
+
+use bytes::Bytes;
+use hashslot_base::{ConnId, Span, Time};
+use hashslot_store::Reply;
+
+use super::run::Wrote;
+use super::start::Order;
+use super::store::Scripts;
+use crate::io::Effect;
+use crate::server::Server;
+use crate::server::client::Call;
+use crate::server::commands::{self, Done};
+use crate::server::connection::Answer;
+use crate::server::mode::Mode;
+
+/// The script or function that is blocking the server.
+#[derive(Clone, Debug)]
+pub(in crate::server) struct Busy {
+    kind: Kind,
+    conn: ConnId,
+    /// The command that started the script. `name` is the function name or the script's SHA1.
+    call: Call,
+    name: Bytes,
+    since: Time,
+    wrote: Wrote,
+    /// The error that the calling client gets when the script is killed.
+    killed: Reply,
+}
+
+/// Whether a command runs an EVAL script or a library function.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::server) enum Kind {
+    Script,
+    Function,
+}
+
+impl Kind {
+    /// Returns the BUSY error, which names the kill command for this kind.
+    fn refusal(self) -> Reply {
+        let kill = match self {
+            Kind::Script => "SCRIPT KILL",
+            Kind::Function => "FUNCTION KILL",
+        };
+        Reply::error(format!(
+            "BUSY Redis is busy running a script. You can only call {kill} or SHUTDOWN NOSAVE."
+        ))
+    }
+}
+
+/// Puts the server into the busy state for a script that did not terminate (rule 1).
+pub(super) fn stay_busy(
+    server: &mut Server,
+    order: &Order<'_>,
+    killed: Reply,
+    wrote: Wrote,
+) -> Answer {
+    server.scripts.busy = Some(Box::new(Busy {
+        kind: order.kind,
+        conn: order.conn,
+        call: order.call.into(),
+        name: Bytes::copy_from_slice(order.name.as_bytes()),
+        since: server.now,
+        wrote,
+        killed,
+    }));
+    let silent_ms = server.config.whole_number("busy-reply-threshold").unsigned_abs();
+    if silent_ms > 0 {
+        server.out.push(Effect::Busy { span: Span::from_millis(silent_ms), awaits: None });
+    }
+    Answer::Later
+}
+
+impl Scripts {
+    /// Whether a busy script is blocking the server.
+    pub(in crate::server) fn are_busy(&self) -> bool {
+        self.busy.is_some()
+    }
+
+    /// Returns the BUSY error if a script is busy.
+    pub(in crate::server) fn refusal(&self) -> Option<Reply> {
+        self.busy.as_ref().map(|busy| busy.kind.refusal())
+    }
+}
+
+/// SCRIPT KILL and FUNCTION KILL (rule 2).
+pub(in crate::server) fn kill(server: &mut Server, mode: &mut dyn Mode, kind: Kind) -> Done {
+    let Some(busy) = server.scripts.busy.as_deref() else {
+        return Err(Reply::error("NOTBUSY No scripts in execution right now."));
+    };
+    if busy.wrote == Wrote::Something {
+        return Err(Reply::error(
+            "UNKILLABLE Sorry the script already executed write commands against the dataset. You \
+             can either wait the script termination or kill the server in a hard way using the \
+             SHUTDOWN NOSAVE command.",
+        ));
+    }
+    if busy.kind != kind {
+        return Err(busy.kind.refusal());
+    }
+    let Busy { conn, call, killed, .. } = busy.clone();
+    server.scripts.busy = None;
+    if let Some(command) = commands::name(&call, mode) {
+        server.stats.failed(command, &killed);
+    }
+    server.finish_call(mode, conn, &killed);
+    Ok(Reply::ok().into())
+}
+
+/// Returns the `running_script` field of FUNCTION STATS.
+pub(in crate::server) fn running(server: &Server) -> Result<Reply, Reply> {
+    let Some(busy) = server.scripts.busy.as_deref() else { return Ok(Reply::Null) };
+    if busy.kind == Kind::Script {
+        return Err(busy.kind.refusal());
+    }
+    let took_ms = server.now.since(busy.since).millis();
+    Ok(Reply::Map(vec![
+        (Reply::bulk("name"), Reply::Bulk(busy.name.clone())),
+        (
+            Reply::bulk("command"),
+            Reply::Array(busy.call.iter().cloned().map(Reply::Bulk).collect()),
+        ),
+        (Reply::bulk("duration_ms"), Reply::Integer(took_ms as i64)),
+    ]))
+}

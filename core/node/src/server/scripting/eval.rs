@@ -1,0 +1,342 @@
+//! EVAL, EVALSHA, their read-only variants, and SCRIPT.
+//!
+//! The rule (Redis 7.0, `eval.c: evalGenericCommand, scriptCommand`, `script.c:
+//! scriptPrepareForRun`): a script is cached under its SHA1 from its first run. A script with
+//! shebang flags is rejected up front if the server's state does not permit them; any other script
+//! fails at the offending command.
+//!
+//! How we differ: there is no debugger.
+
+use bytes::Bytes;
+use hashslot_base::ConnId;
+use hashslot_store::{Flags, Group, KeyRule, KeyUse, Reply, Spec};
+
+use super::busy::{self, Kind};
+use super::lua::{self, Task};
+use super::run::Rights;
+use super::shebang;
+use super::start::{Order, start};
+use crate::server::Server;
+use crate::server::commands::{ANY_DATA, Asked, Done, Run as Runs, ServerRow, help};
+use crate::server::mode::Mode;
+
+const fn spec(name: &'static str, arity: i32, usage: &'static str, summary: &'static str) -> Spec {
+    const COMMON: Spec =
+        Spec { flags: Flags::NOSCRIPT, since: "2.6.0", group: Group::Scripting, ..Spec::BLANK };
+    Spec { name, arity, usage, summary, ..COMMON }
+}
+
+/// The flags shared by all commands that run a script.
+pub(in crate::server) const RUNS: Flags = Flags::NOSCRIPT
+    .with(Flags::SKIP_MONITOR)
+    .with(Flags::NO_MANDATORY_KEYS)
+    .with(Flags::STALE)
+    .with(Flags::MOVABLE_KEYS);
+
+const CHANGES: KeyUse = KeyUse {
+    flags: &["RW", "access", "update"],
+    note: Some("We cannot tell how the keys will be used so we assume the worst, RW and UPDATE"),
+};
+const READS: KeyUse = KeyUse {
+    flags: &["RO", "access"],
+    note: Some("We cannot tell how the keys will be used so we assume the worst, RO and ACCESS"),
+};
+
+/// Completes the spec of a command that runs a script and may write.
+pub(super) const fn runs(spec: Spec) -> Spec {
+    const RULES: &[KeyRule] = &[KeyRule::counted(2, CHANGES)];
+    Spec { flags: RUNS.with(Flags::MAY_REPLICATE), rules: RULES, ..spec }
+}
+
+/// Completes the spec of a command that runs a read-only script.
+pub(super) const fn runs_reading(spec: Spec) -> Spec {
+    const RULES: &[KeyRule] = &[KeyRule::counted(2, READS)];
+    Spec { flags: RUNS.with(Flags::READONLY), since: "7.0.0", rules: RULES, ..spec }
+}
+
+const OF_TEXT: &str = "script numkeys [key [key ...]] [arg [arg ...]]";
+const OF_DIGEST: &str = "sha1 numkeys [key [key ...]] [arg [arg ...]]";
+
+pub(in crate::server) const ROWS: &[ServerRow] = &[
+    ServerRow {
+        spec: runs(spec("eval", -3, OF_TEXT, "Run a script.")),
+        run: Runs::Asks(|server, mode, conn, args| eval(server, mode, conn, args, Rights::Write)),
+    },
+    ServerRow {
+        spec: runs_reading(spec("eval_ro", -3, OF_TEXT, "Run a script that only reads.")),
+        run: Runs::Asks(|server, mode, conn, args| eval(server, mode, conn, args, Rights::Read)),
+    },
+    ServerRow {
+        spec: Spec {
+            rules: &[KeyRule::counted(2, KeyUse::CHANGES)],
+            ..runs(spec("evalsha", -3, OF_DIGEST, "Run a script that the server knows."))
+        },
+        run: Runs::Asks(|server, mode, conn, args| known(server, mode, conn, args, Rights::Write)),
+    },
+    ServerRow {
+        spec: Spec {
+            rules: &[KeyRule::counted(2, KeyUse::READS)],
+            ..runs_reading(spec("evalsha_ro", -3, OF_DIGEST, "The same, of one that only reads."))
+        },
+        run: Runs::Asks(|server, mode, conn, args| known(server, mode, conn, args, Rights::Read)),
+    },
+];
+
+const EVERY_NODE: &[&str] = &["request_policy:all_nodes", "response_policy:all_succeeded"];
+
+pub(in crate::server) const OF_SCRIPT: &[ServerRow] = &[
+    ServerRow {
+        spec: spec("script|debug", 3, "<YES|SYNC|NO>", "Debug scripts, which is not possible.")
+            .since("3.2.0"),
+        run: Runs::Reply(debug),
+    },
+    ServerRow {
+        spec: spec("script|exists", -3, "sha1 [sha1 ...]", "Which scripts the server knows.")
+            .tips(&["request_policy:all_shards", "response_policy:agg_logical_and"]),
+        run: Runs::Reply(|server, _, args| {
+            let is_known = |digest: &Bytes| server.scripts.has(digest);
+            let known = args[2..].iter().map(|digest| Reply::Integer(is_known(digest).into()));
+            Ok(Reply::Array(known.collect()))
+        }),
+    },
+    ServerRow {
+        spec: spec("script|flush", -2, "[ASYNC|SYNC]", "Forget all scripts.").tips(EVERY_NODE),
+        run: Runs::Reply(flush),
+    },
+    ServerRow {
+        spec: Spec {
+            flags: Flags::NOSCRIPT.with(Flags::ALLOW_BUSY),
+            ..spec("script|kill", 2, "", "End the script that runs.")
+        }
+        .tips(&["request_policy:all_shards", "response_policy:one_succeeded"]),
+        run: Runs::Asks(|server, mode, _, _| busy::kill(server, mode, Kind::Script)),
+    },
+    ServerRow {
+        spec: Spec {
+            flags: Flags::NOSCRIPT.with(Flags::STALE),
+            ..spec("script|load", 3, "script", "Have the server know a script.")
+        }
+        .tips(EVERY_NODE),
+        run: Runs::Reply(|server, _, args| server.scripts.add(&args[2]).map(Reply::Bulk)),
+    },
+    ServerRow {
+        spec: Spec {
+            flags: ANY_DATA,
+            since: "5.0.0",
+            ..spec("script|help", 2, "", "What there is of SCRIPT.")
+        },
+        run: Runs::Reply(|_, _, _| Ok(help::lines(help::SCRIPT))),
+    },
+];
+
+fn debug(_: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
+    match &*args[2].to_ascii_lowercase() {
+        b"no" => Ok(Reply::ok()),
+        b"yes" | b"sync" => Err(Reply::error("ERR The debugger of scripts is not simulated")),
+        _ => Err(Reply::error("ERR Use SCRIPT DEBUG YES/SYNC/NO")),
+    }
+}
+
+fn flush(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply> {
+    let known = |how: &Bytes| matches!(&*how.to_ascii_lowercase(), b"sync" | b"async");
+    match &args[2..] {
+        [] => {}
+        [how] if known(how) => {}
+        _ => return Err(Reply::error("ERR SCRIPT FLUSH only support SYNC|ASYNC option")),
+    }
+    server.scripts.forget();
+    Ok(Reply::ok())
+}
+
+fn eval(
+    server: &mut Server,
+    mode: &mut dyn Mode,
+    conn: ConnId,
+    args: &[Bytes],
+    rights: Rights,
+) -> Done {
+    server.show_call_of_script(conn, args);
+    let (keys, rest) = keys(args)?;
+    let digest = server.scripts.add(&args[1])?;
+    run(server, mode, &digest, (conn, args, rights), (keys, rest))
+}
+
+fn known(
+    server: &mut Server,
+    mode: &mut dyn Mode,
+    conn: ConnId,
+    args: &[Bytes],
+    rights: Rights,
+) -> Done {
+    server.show_call_of_script(conn, args);
+    let missing = || Reply::error("NOSCRIPT No matching script. Please use EVAL.");
+    if args[1].len() != DIGEST_LEN {
+        return Err(missing());
+    }
+    let (keys, rest) = keys(args)?;
+    if server.scripts.find(&args[1]).is_none() {
+        return Err(missing());
+    }
+    let digest = Bytes::from(args[1].to_ascii_lowercase());
+    run(server, mode, &digest, (conn, args, rights), (keys, rest))
+}
+
+const DIGEST_LEN: usize = 40;
+
+/// Splits the arguments after `numkeys` into keys and other arguments. `Err` is the error reply.
+pub(super) fn keys(args: &[Bytes]) -> Result<(&[Bytes], &[Bytes]), Reply> {
+    let (rest, error) = (&args[3..], |text: &str| Err(Reply::error(text)));
+    match hashslot_store::integer_argument(&args[2])? {
+        count if count > rest.len() as i64 => {
+            error("ERR Number of keys can't be greater than number of args")
+        }
+        count if count < 0 => error("ERR Number of keys can't be negative"),
+        count => Ok(rest.split_at(count as usize)),
+    }
+}
+
+/// Runs a script that is in the script cache.
+fn run(
+    server: &mut Server,
+    mode: &mut dyn Mode,
+    digest: &Bytes,
+    (conn, call, rights): (ConnId, &[Bytes], Rights),
+    (keys, rest): (&[Bytes], &[Bytes]),
+) -> Done {
+    let script = server.scripts.find(digest).expect("it was found or added").clone();
+    let (_, text) = shebang::read(&script.body).map_err(Reply::error)?;
+    let name = String::from_utf8_lossy(digest);
+    let task = Task { name: &name, text, keys, args: rest };
+    let order = Order { conn, kind: Kind::Script, name: &name, call, rights, keys };
+    start(server, mode, &order, script.abilities, |run| lua::eval(run, &task))
+}
+
+/// Returns the command flags, adjusted for the declared flags of the script or function it runs.
+pub(super) fn flags(server: &Server, call: &Asked<'_>, flags: Flags) -> Flags {
+    let Some(text) = call.args.get(1) else { return flags };
+    let abilities = match call.spec.name {
+        "eval" | "eval_ro" => shebang::read(text).ok().and_then(|(abilities, _)| abilities),
+        "fcall" | "fcall_ro" => {
+            let found = server.keyspace.libraries().function(text);
+            found.map(|(_, function)| function.abilities)
+        }
+        _ => server.scripts.find(text).and_then(|script| script.abilities),
+    };
+    abilities.map_or(flags, |abilities| abilities.of_command(flags))
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::server::test_client::Server;
+
+    #[test]
+    fn a_script_answers_by_the_type_of_what_it_returns() {
+        let mut server = Server::start_alone();
+        let client = server.connect();
+        for (script, answer) in [
+            (
+                "return {KEYS[1],ARGV[1],3.9,true,false,nil,1}",
+                "*5\r\n$1\r\nk\r\n$1\r\na\r\n:3\r\n:1\r\n$-1\r\n",
+            ),
+            ("return {ok='fine'}", "+fine\r\n"),
+            ("return redis.error_reply('MY bad')", "-MY bad\r\n"),
+            ("return redis.call('set',KEYS[1],5)", "+OK\r\n"),
+            ("return redis.call('incr',KEYS[1])", ":6\r\n"),
+            ("return type(redis.call('get','nothing'))", "$7\r\nboolean\r\n"),
+            (
+                "local t={} for k in pairs({a=1,b=2,c=3}) do t[#t+1]=k end return t",
+                "*3\r\n$1\r\na\r\n$1\r\nc\r\n$1\r\nb\r\n",
+            ),
+        ] {
+            assert_eq!(server.ask(client, &format!("EVAL \"{script}\" 1 k a")), answer, "{script}");
+        }
+    }
+
+    #[test]
+    fn an_error_names_the_script_and_the_line() {
+        let mut server = Server::start_alone();
+        let client = server.connect();
+        for (script, error) in [
+            (
+                "return a.b",
+                "ERR user_script:1: Script attempted to access nonexistent global variable 'a'",
+            ),
+            ("return redis.call('a')", "ERR Unknown Redis command called from script"),
+            (
+                "return redis.call('lpop','s')",
+                "WRONGTYPE Operation against a key holding the wrong kind of value",
+            ),
+        ] {
+            server.ask(client, "SET s 1");
+            let digest = hashslot_store::sha1_hex(script.as_bytes());
+            let answer = format!("-{error} script: {digest}, on @user_script:1.\r\n");
+            assert_eq!(server.ask(client, &format!("EVAL \"{script}\" 0")), answer);
+        }
+    }
+
+    #[test]
+    fn a_script_that_never_ends_is_killed() {
+        let mut server = Server::start_alone();
+        let (client, other) = (server.connect(), server.connect());
+        for script in [
+            "while true do pcall(function() while true do end end) end",
+            "while true do coroutine.wrap(function() for i=1,1e5 do end end)() end",
+            "local f = coroutine.create(function() while true do end end) \
+             while true do coroutine.resume(f) end",
+        ] {
+            assert_eq!(server.ask(client, &format!("EVAL \"{script}\" 0")), "");
+            assert!(server.ask(other, "GET k").starts_with("-BUSY "));
+            assert_eq!(server.ask(other, "SCRIPT KILL"), "+OK\r\n");
+            let said = server.heard(client);
+            assert!(said.starts_with("-ERR Script killed by user with SCRIPT KILL..."), "{said}");
+        }
+        let said = server.ask(client, "EVAL \"local s='x' while true do s=s..s end\" 0");
+        assert!(said.starts_with("-ERR not enough memory"), "{said}");
+        assert_eq!(server.ask(client, "EVAL \"return 1\" 0"), ":1\r\n");
+    }
+
+    #[test]
+    fn a_call_takes_as_many_values_as_fit_on_the_stack() {
+        let mut server = Server::start_alone();
+        let client = server.connect();
+        let push = |count: u32| {
+            let list = format!("local a = {{}} for i = 1, {count} do a[i] = i end");
+            format!("EVAL \"{list} return redis.call('rpush', KEYS[1], unpack(a))\" 1 k")
+        };
+        assert_eq!(server.ask(client, &push(7_999)), ":7999\r\n");
+        assert!(server.ask(client, &push(8_000)).contains("too many results to unpack"));
+    }
+
+    #[test]
+    fn a_function_that_never_ends_is_shown_and_killed() {
+        let mut server = Server::start_alone();
+        let (client, other) = (server.connect(), server.connect());
+        let library = "#!lua name=l\\nredis.register_function('f', function() while 1 do end end)";
+        server.ask(client, &format!("FUNCTION LOAD \"{library}\""));
+        server.ask(client, "FCALL f 1 k");
+        let shown = server.ask(other, "FUNCTION STATS");
+        assert!(shown.contains("$7\r\ncommand\r\n*4\r\n$5\r\nFCALL\r\n$1\r\nf\r\n"), "{shown}");
+        assert!(server.ask(other, "SCRIPT KILL").contains("only call FUNCTION KILL"));
+        assert_eq!(server.ask(other, "FUNCTION KILL"), "+OK\r\n");
+        assert!(server.heard(client).ends_with("script: f, on @user_function:2.\r\n"));
+        assert!(server.ask(other, "FUNCTION STATS").contains("running_script\r\n$-1\r\n"));
+    }
+
+    #[test]
+    fn a_script_that_makes_a_million_calls_ends() {
+        let mut server = Server::start_alone();
+        let client = server.connect();
+        let script = "for i = 1, 1e6 do redis.call('ping') end return 1";
+        assert_eq!(server.ask(client, &format!("EVAL \"{script}\" 0")), ":1\r\n");
+    }
+
+    #[test]
+    fn a_script_runs_inside_of_a_transaction() {
+        let mut server = Server::start_alone();
+        let client = server.connect();
+        server.ask(client, "MULTI");
+        assert_eq!(server.ask(client, "EVAL \"return redis.call('incr','n')\" 0"), "+QUEUED\r\n");
+        server.ask(client, "INCR n");
+        assert_eq!(server.ask(client, "EXEC"), "*2\r\n:1\r\n:2\r\n");
+    }
+}

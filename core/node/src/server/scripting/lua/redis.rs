@@ -1,0 +1,283 @@
+//! The `redis` table, through which a script calls its server, and the other globals that Redis
+//! adds.
+//!
+//! The rule (Redis 7.0, `script_lua.c: luaRegisterRedisAPI, luaRedisGenericCommand`, `eval.c:
+//! scriptingInit`): a failing `redis.call` raises an error, which is a table with the field `err`;
+//! `redis.pcall` returns it instead.
+//!
+//! How we differ: the output of `redis.log` is discarded, and there is no debugger.
+
+use bytes::Bytes;
+use hashslot_store::Protocol;
+use rilua::stdlib::base;
+use rilua::{LuaError, LuaResult, RustFn, Val};
+
+use super::host::{self, Told};
+use super::reply;
+use super::stack::{self, Pushed, State, TableRef};
+
+const VERSION: &str = "7.0.15";
+const VERSION_NUMBER: f64 = 0x0007_000f as f64;
+
+const FUNCTIONS: &[(&str, RustFn)] = &[
+    ("call", |state| call(state, Failure::Raised)),
+    ("pcall", |state| call(state, Failure::Returned)),
+    ("log", log),
+    ("setresp", set_protocol),
+    ("sha1hex", sha1hex),
+    ("error_reply", error_reply),
+    ("status_reply", status_reply),
+    ("set_repl", set_replication),
+    ("acl_check_cmd", may_call),
+];
+
+/// The functions that only EVAL scripts have.
+const OF_EVAL: &[(&str, RustFn)] = &[
+    ("breakpoint", |state| stack::give(state, Val::Bool(false))),
+    ("debug", |_| Ok(0)),
+    ("replicate_commands", |state| stack::give(state, Val::Bool(true))),
+];
+
+const NUMBERS: &[(&str, f64)] = &[
+    ("LOG_DEBUG", 0.0),
+    ("LOG_VERBOSE", 1.0),
+    ("LOG_NOTICE", 2.0),
+    ("LOG_WARNING", LOG_WARNING),
+    ("REDIS_VERSION_NUM", VERSION_NUMBER),
+    ("REPL_NONE", 0.0),
+    ("REPL_AOF", 1.0),
+    ("REPL_SLAVE", REPLICAS as f64),
+    ("REPL_REPLICA", REPLICAS as f64),
+    ("REPL_ALL", 3.0),
+];
+/// The number of leading entries of `NUMBERS` that are available while a library is loading.
+const WHILE_LOADING: usize = 5;
+const LOG_WARNING: f64 = 3.0;
+const REPLICAS: i64 = 2;
+
+/// Whether a command's error is raised (`redis.call`) or returned (`redis.pcall`).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Failure {
+    Raised,
+    Returned,
+}
+
+/// The kind of code for which the `redis` table is built: EVAL scripts or functions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum For {
+    Eval,
+    Functions,
+}
+
+pub(super) fn open(state: &mut State, who: For) -> LuaResult<()> {
+    let redis = stack::library(state, FUNCTIONS)?;
+    if who == For::Eval {
+        stack::add_functions(state, redis, OF_EVAL)?;
+    }
+    add_constants(state, redis, NUMBERS)?;
+    let globals = state.global;
+    stack::set_field(state, globals, "redis", Val::Table(redis))?;
+    stack::add_functions(state, globals, &[("pcall", protected_call)])
+}
+
+/// Adds the numeric constants and `REDIS_VERSION` to the `redis` table.
+fn add_constants(state: &mut State, redis: TableRef, numbers: &[(&str, f64)]) -> LuaResult<()> {
+    for (name, number) in numbers {
+        stack::set_field(state, redis, name, Val::Num(*number))?;
+    }
+    let version = stack::string(state, VERSION);
+    stack::set_field(state, redis, "REDIS_VERSION", version)
+}
+
+/// Builds the globals that a library sees while loading; `more` adds functions to its `redis`
+/// table.
+pub(super) fn for_loading(state: &mut State, more: &[(&str, RustFn)]) -> LuaResult<TableRef> {
+    let (redis, globals) = (stack::library(state, more)?, stack::new_table(state));
+    stack::add_functions(state, redis, &[("log", log)])?;
+    add_constants(state, redis, &NUMBERS[..WHILE_LOADING])?;
+    stack::set_field(state, globals, "redis", Val::Table(redis))?;
+    Ok(globals)
+}
+
+/// Builds a Redis error value: a table whose `err` field is `text` with the code `ERR`.
+pub(super) fn error(state: &mut State, text: &str) -> LuaResult<Val> {
+    let text = format!("ERR {text}");
+    reply::one_field(state, "err", |state| Ok(stack::string(state, text)))
+}
+
+pub(super) fn fail(state: &mut State, text: &str) -> LuaError {
+    match error(state, text) {
+        Ok(error) => stack::raise(state, error),
+        Err(error) => error,
+    }
+}
+
+/// Returns the error for calling the function `name` outside a script invocation.
+fn outside(state: &mut State, name: &str) -> LuaError {
+    fail(state, &format!("{name} can only be called inside a script invocation"))
+}
+
+fn call(state: &mut State, failure: Failure) -> Pushed {
+    let args = match arguments(state) {
+        Ok(args) => args,
+        Err(text) => {
+            let error = error(state, text)?;
+            return settle(state, error, failure);
+        }
+    };
+    let Some((answer, protocol)) = host::ask(|host| (host.call(args), host.protocol())) else {
+        return Err(outside(state, "redis.call/pcall"));
+    };
+    match answer {
+        Ok(answer) => {
+            let value = reply::into_value(state, &answer, protocol)?;
+            match answer.is_error() {
+                true => settle(state, value, failure),
+                false => stack::give(state, value),
+            }
+        }
+        Err(text) => {
+            let error = refusal(state, &text)?;
+            settle(state, error, failure)
+        }
+    }
+}
+
+fn refusal(state: &mut State, text: &str) -> LuaResult<Val> {
+    let error = match text.strip_prefix('-') {
+        Some(text) => reply::one_field(state, "err", |state| Ok(stack::string(state, text)))?,
+        None => error(state, text)?,
+    };
+    reply::mark_counted(state, error)?;
+    Ok(error)
+}
+
+fn settle(state: &mut State, error: Val, failure: Failure) -> Pushed {
+    match failure {
+        Failure::Raised => Err(stack::raise(state, error)),
+        Failure::Returned => stack::give(state, error),
+    }
+}
+
+fn arguments(state: &State) -> Result<Vec<Bytes>, &'static str> {
+    let args = stack::all_args(state);
+    if args.is_empty() {
+        return Err("Please specify at least one argument for this redis lib call");
+    }
+    let read = args.into_iter().map(|value| reply::argument(state, value));
+    let wrong = "Lua redis lib command arguments must be strings or integers";
+    read.collect::<Option<Vec<Bytes>>>().ok_or(wrong)
+}
+
+/// Lua's `pcall`, changed to return the message of a Redis error instead of its table.
+fn protected_call(state: &mut State) -> Pushed {
+    let pushed = base::lua_pcall(state)?;
+    let first = state.top - pushed as usize;
+    if state.stack_get(first) == Val::Bool(false)
+        && let Val::Table(error) = state.stack_get(first + 1)
+        && let text @ (Val::Str(_) | Val::Num(_)) = stack::field(state, error, "err")
+    {
+        state.stack_set(first + 1, text);
+    }
+    Ok(pushed)
+}
+
+fn log(state: &mut State) -> Pushed {
+    if stack::count(state) < 2 {
+        return Err(fail(state, "redis.log() requires two arguments or more."));
+    }
+    match number(state, 1) {
+        None => Err(fail(state, "First argument must be a number (log level).")),
+        Some(level) if !(0.0..=LOG_WARNING).contains(&level.trunc()) => {
+            Err(fail(state, "Invalid debug level."))
+        }
+        Some(_) => Ok(0),
+    }
+}
+
+/// Returns an argument as a number, if it is one or converts to one.
+fn number(state: &State, place: usize) -> Option<f64> {
+    state.check_number(place).ok()
+}
+
+fn set_protocol(state: &mut State) -> Pushed {
+    if !host::is_there() {
+        return Err(outside(state, "redis.setresp"));
+    }
+    if stack::count(state) != 1 {
+        return Err(fail(state, "redis.setresp() requires one argument."));
+    }
+    let protocol = match number(state, 1).unwrap_or(0.0) as i64 {
+        2 => Protocol::Resp2,
+        3 => Protocol::Resp3,
+        _ => return Err(fail(state, "RESP version must be 2 or 3.")),
+    };
+    host::ask(|host| host.speak(protocol));
+    Ok(0)
+}
+
+fn set_replication(state: &mut State) -> Pushed {
+    if !host::is_there() {
+        return Err(outside(state, "redis.set_repl"));
+    }
+    if stack::count(state) != 1 {
+        return Err(fail(state, "redis.set_repl() requires two arguments."));
+    }
+    let flags = number(state, 1).unwrap_or(0.0) as i64;
+    if !(0..=3).contains(&flags) {
+        let error = "Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.";
+        return Err(fail(state, error));
+    }
+    let told = if flags & REPLICAS == 0 { Told::No } else { Told::Yes };
+    host::ask(|host| host.replicate(told));
+    Ok(0)
+}
+
+fn may_call(state: &mut State) -> Pushed {
+    if !host::is_there() {
+        return Err(outside(state, "redis.acl_check_cmd"));
+    }
+    let args = arguments(state).map_err(|text| fail(state, text))?;
+    match host::ask(|host| host.may_call(&args)).flatten() {
+        Some(may) => stack::give(state, Val::Bool(may)),
+        None => Err(fail(state, "Invalid command passed to redis.acl_check_cmd()")),
+    }
+}
+
+fn sha1hex(state: &mut State) -> Pushed {
+    if stack::count(state) != 1 {
+        return Err(fail(state, "wrong number of arguments"));
+    }
+    let text = stack::text(state, stack::arg(state, 1)).unwrap_or_default();
+    let digest = stack::string(state, hashslot_store::sha1_hex(&text));
+    stack::give(state, digest)
+}
+
+/// Returns the function's argument if there is exactly one and it is a string.
+fn only_string(state: &State) -> Option<Vec<u8>> {
+    stack::string_of(state, stack::arg(state, 1)).filter(|_| stack::count(state) == 1)
+}
+
+fn error_reply(state: &mut State) -> Pushed {
+    let Some(text) = only_string(state) else {
+        let error = error(state, "wrong number or type of arguments")?;
+        return stack::give(state, error);
+    };
+    let text = text.strip_prefix(b"-").unwrap_or(&text);
+    let text = match text.contains(&b' ') {
+        true => text.to_vec(),
+        false => [b"ERR ", text].concat(),
+    };
+    let end = text.trim_ascii_end().len().max(1);
+    let error = reply::one_field(state, "err", |state| Ok(stack::string(state, &text[..end])))?;
+    stack::give(state, error)
+}
+
+fn status_reply(state: &mut State) -> Pushed {
+    let Some(text) = only_string(state) else {
+        let error = error(state, "wrong number or type of arguments")?;
+        return stack::give(state, error);
+    };
+    let status = reply::one_field(state, "ok", |state| Ok(stack::string(state, text)))?;
+    stack::give(state, status)
+}

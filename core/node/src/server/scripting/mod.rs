@@ -1,0 +1,36 @@
+//! Server-side scripting: EVAL scripts and function libraries.
+//!
+//! | file | concern |
+//! |---|---|
+//! | `eval` | EVAL, EVALSHA and SCRIPT |
+//! | `fcall`, `functions` | FCALL, and the libraries that FUNCTION keeps |
+//! | `store`, `shebang`, `random` | what a server keeps, and what a script says of itself |
+//! | `start`, `run` | whether a script may run, and what it may call |
+//! | `busy` | a script that does not end |
+//! | `lua` | the interpreter |
+
+pub(super) mod busy;
+pub(super) mod eval;
+pub(super) mod fcall;
+pub(super) mod functions;
+mod lua;
+mod random;
+mod run;
+mod shebang;
+mod start;
+mod store;
+
+pub(super) use store::{Denied, Scripts};
+
+use hashslot_store::{Flags, Group};
+
+use crate::server::Server;
+use crate::server::commands::Asked;
+
+/// Returns the effective flags of a command. If it runs a script with declared flags, those are
+/// applied.
+pub(super) fn flags(server: &Server, call: &Asked<'_>) -> Flags {
+    let flags = call.spec.flags;
+    let runs = call.spec.group == Group::Scripting && flags.contains(eval::RUNS);
+    if runs { eval::flags(server, call, flags) } else { flags }
+}

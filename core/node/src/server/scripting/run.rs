@@ -1,0 +1,205 @@
+//! Checks and executes the commands that a script issues.
+//!
+//! The rule (Redis 7.0, `script.c: scriptCall`), in the order of the checks:
+//! 1. The command must exist, have the right arity, and be allowed in scripts.
+//! 2. A replica without a master link rejects it if `replica-serve-stale-data` is off, and the ACL
+//!    rules of the client's user must allow it.
+//! 3. A read-only script or a read-only replica may not write; a master must have
+//!    `min-replicas-to-write` good replicas; memory use must be within `maxmemory`. After its first
+//!    write, a script is no longer stopped by the server's state.
+//! 4. This node must serve the keys and, if the script has declared flags, they must be in the
+//!    script's slot.
+//!
+//! The command then runs like any other, but never blocks. All writes of a script are propagated as
+//! one transaction.
+//!
+//! How we differ: MIGRATE takes time, so a script cannot call it.
+
+use bytes::Bytes;
+use hashslot_base::{ConnId, Slot, slot_of_key};
+use hashslot_store::{Abilities, Args, Flags, Protocol, Reply, Seen, Spec};
+
+use super::lua::{Host, Told};
+use super::random::Random;
+use crate::server::Server;
+use crate::server::acl::{self, Lack};
+use crate::server::commands::{self, Asked, Command};
+use crate::server::connection::Answer;
+use crate::server::dispatch::checks;
+use crate::server::memory::evict::Room;
+use crate::server::mode::Mode;
+
+/// Whether a script may write or is read-only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Rights {
+    Write,
+    Read,
+}
+
+/// The context of a running script (`scriptRunCtx`).
+pub(super) struct Run<'a> {
+    pub server: &'a mut Server,
+    pub mode: &'a mut dyn Mode,
+    pub conn: ConnId,
+    pub rights: Rights,
+    /// The script's declared flags; `None` without a shebang.
+    pub abilities: Option<Abilities>,
+    /// The hash slot of the script's keys, once one is known.
+    pub slot: Option<Slot>,
+    pub protocol: Protocol,
+    pub told: Told,
+    pub wrote: Wrote,
+}
+
+/// Whether a script has issued a write command, even one that changed nothing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Wrote {
+    Nothing,
+    Something,
+}
+
+impl Run<'_> {
+    /// Checks a command against rules 1 to 4. `Err` is the error message.
+    fn check(&mut self, args: &[Bytes]) -> Result<Command, String> {
+        let error = |text: &str| Err(text.to_owned());
+        let found = commands::find(args, Some(&*self.mode));
+        let command = match found {
+            Ok(command) => command,
+            Err(_) if args.len() == 1 && commands::name(args, self.mode).is_some() => {
+                return error(WRONG_ARITY);
+            }
+            Err(_) => return error("Unknown Redis command called from script"),
+        };
+        let spec = command.spec();
+        let is = |flag| spec.flags.contains(flag);
+        if spec.check_arity(args).is_some() {
+            return error(WRONG_ARITY);
+        }
+        let is_denied = is(Flags::NOSCRIPT) && self.server.scripts.denies();
+        if is_denied || is(Flags::MOVES_KEYS) && is(Flags::WRITE) {
+            return error("This Redis command is not allowed from script");
+        }
+        if checks::is_stale(self.server) && !is(Flags::STALE) {
+            return error("Can not execute the command on a stale replica");
+        }
+        if let Some(lack) = self.lack(spec, args) {
+            acl::clients::log_lack(self.server, self.conn, lack, (spec, args));
+            return Err(format!("The user executing the script {}", lack.in_script()));
+        }
+        let changes = is(Flags::WRITE) || is(Flags::MAY_REPLICATE);
+        if changes && self.rights == Rights::Read {
+            return error("Write commands are not allowed from read-only scripts.");
+        }
+        let may_grow = self.abilities.is_some_and(|all| all.has(Abilities::ALLOW_OOM));
+        if is(Flags::DENYOOM)
+            && !may_grow
+            && self.wrote == Wrote::Nothing
+            && self.server.evictions.room == Room::Missing
+        {
+            return error("-OOM command not allowed when used memory > 'maxmemory'.");
+        }
+        if is(Flags::WRITE) && self.wrote == Wrote::Nothing {
+            if let Some(Reply::Error(text)) = checks::of_write(self.server) {
+                return Err(format!("-{text}"));
+            }
+            self.wrote = Wrote::Something;
+        }
+        self.check_slot(command, args)?;
+        Ok(command)
+    }
+
+    /// Checks a command against the ACL rules of the client's user. Returns `None` if it is
+    /// allowed.
+    fn lack(&self, spec: &Spec, args: &[Bytes]) -> Option<Lack> {
+        let client = self.server.client(self.conn)?;
+        acl::clients::lack_for_call(self.server, client, spec, args)
+    }
+
+    /// Checks that this node serves the command's keys and that they are in the script's slot (rule
+    /// 4).
+    fn check_slot(&mut self, command: Command, args: &[Bytes]) -> Result<(), String> {
+        let spec = command.spec();
+        let asked = [Asked { spec, args }];
+        if let Some(error) = self.mode.redirect(self.server, spec, &asked, self.conn) {
+            let Reply::Error(error) = error else { return Ok(()) };
+            return Err(match () {
+                () if error.contains("only accepts read commands") => {
+                    "Script attempted to execute a write command while the cluster is down and \
+                     readonly"
+                }
+                () if error.starts_with("CLUSTERDOWN The cluster is down") => {
+                    "Script attempted to execute a command while the cluster is down"
+                }
+                () => "Script attempted to access a non local key in a cluster node",
+            }
+            .to_owned());
+        }
+        let keeps_to_one = self.server.config.cluster_enabled.is_on()
+            && self.abilities.is_some_and(|all| !all.has(Abilities::ALLOW_CROSS_SLOT));
+        let Some(slot) = asked[0].keys().next().map(|key| slot_of_key(key)) else { return Ok(()) };
+        if keeps_to_one && *self.slot.get_or_insert(slot) != slot {
+            let error = "Script attempted to access keys that do not hash to the same slot";
+            return Err(error.to_owned());
+        }
+        Ok(())
+    }
+}
+
+/// Returns the error for XREAD or XREADGROUP with BLOCK. Other blocking commands reply immediately
+/// in a script.
+fn waits(spec: &Spec, args: &[Bytes]) -> Option<Reply> {
+    let is_word =
+        |word: &str| args.iter().position(|arg| arg.eq_ignore_ascii_case(word.as_bytes()));
+    let (name, streams) = (spec.name, is_word("streams")?);
+    let waits = ["xread", "xreadgroup"].contains(&name) && is_word("block")? < streams;
+    let error = format!("ERR {name} command is not allowed with BLOCK option from scripts");
+    waits.then(|| Reply::error(error))
+}
+
+const WRONG_ARITY: &str = "Wrong number of args calling Redis command from script";
+
+impl Host for Run<'_> {
+    fn call(&mut self, args: Vec<Bytes>) -> Result<Reply, String> {
+        let args = Args::from(args);
+        let command = self.check(&args).inspect_err(|text| {
+            let error = text.strip_prefix('-').map_or_else(|| format!("ERR {text}"), str::to_owned);
+            let name = commands::name(&args, self.mode);
+            self.server.stats.refused(name, &Reply::error(error));
+        })?;
+        if let Some(error) = waits(command.spec(), &args) {
+            self.server.stats.ran(command.spec().name, &error, Seen::default());
+            return Ok(error);
+        }
+        let told = self.server.unit.len();
+        let answer = self.server.perform(self.mode, self.conn, command, &args);
+        if self.told == Told::No {
+            self.server.unit.truncate(told);
+        }
+        self.server.show_call_from_script(command.spec(), &args);
+        Ok(match answer {
+            Answer::One(reply) => reply,
+            Answer::Nothing | Answer::Later => Reply::ok(),
+        })
+    }
+
+    fn may_call(&mut self, args: &[Bytes]) -> Option<bool> {
+        let command = commands::find(args, Some(&*self.mode)).ok()?;
+        Some(self.lack(command.spec(), args).is_none())
+    }
+
+    fn speak(&mut self, protocol: Protocol) {
+        self.protocol = protocol;
+    }
+
+    fn protocol(&self) -> Protocol {
+        self.protocol
+    }
+
+    fn replicate(&mut self, told: Told) {
+        self.told = told;
+    }
+
+    fn random(&mut self) -> &mut Random {
+        &mut self.server.scripts.random
+    }
+}

@@ -1,0 +1,99 @@
+//! Server support for atomic slot migration: connections to the target nodes, and the commands that
+//! recreate keys there.
+
+use bytes::{Bytes, BytesMut};
+use hashslot_base::{Addr, ConnId, Slot};
+use hashslot_store::{Context, Reply, Role};
+
+use super::Server;
+use super::connection::Conn;
+use super::mode::Mode;
+use crate::io::{Effect, Packet, Service};
+
+/// An event on the connection to the target of a slot migration.
+#[derive(Clone, Debug)]
+pub enum Heard {
+    LinkUp,
+    Said(Reply),
+    Ended,
+}
+
+impl Server {
+    /// Opens a client connection to the target of a slot migration.
+    pub fn open_to_taker(&mut self, to: Addr) -> ConnId {
+        let conn = self.next_conn();
+        self.conns.insert(conn, Conn::ToTaker(BytesMut::new()));
+        let service = Service::Client;
+        self.out.push(Effect::Connect { conn, to: to.ip, port: to.port, service });
+        conn
+    }
+
+    pub fn say_to_taker(&mut self, conn: ConnId, call: &[Bytes]) {
+        self.out.send(conn, Packet::Client(hashslot_store::encode_call(call)));
+    }
+
+    /// Sends AUTH with `masteruser` and `masterauth` to the target. Returns false if no password is
+    /// set.
+    pub fn log_in_at_taker(&mut self, conn: ConnId) -> bool {
+        let Some(credentials) = self.credentials() else { return false };
+        let call = ["AUTH".into(), credentials.user, credentials.password].map(Bytes::from);
+        self.say_to_taker(conn, &call);
+        true
+    }
+
+    pub fn close_to_taker(&mut self, conn: ConnId) {
+        if self.conns.remove(conn).is_some() {
+            self.out.push(Effect::Close { conn });
+        }
+    }
+
+    pub(super) fn on_taker_bytes(&mut self, mode: &mut dyn Mode, conn: ConnId, bytes: &Bytes) {
+        if let Some(Conn::ToTaker(input)) = self.conns.get_mut(conn) {
+            input.extend_from_slice(bytes);
+        }
+        while let Some(Conn::ToTaker(input)) = self.conns.get_mut(conn)
+            && let Ok(Some(reply)) = hashslot_store::decode_reply(input)
+        {
+            mode.hear_taker(self, conn, Heard::Said(reply));
+        }
+    }
+
+    pub(super) fn on_taker_lost(&mut self, mode: &mut dyn Mode, conn: ConnId) {
+        self.conns.remove(conn);
+        mode.hear_taker(self, conn, Heard::Ended);
+    }
+
+    /// Returns the commands that recreate the keys of a slot on another node.
+    pub fn calls_for_slot(&mut self, slot: Slot) -> Vec<Vec<Bytes>> {
+        let keys = self.keyspace.keys_in_slot(slot, u64::MAX);
+        keys.iter().flat_map(|key| self.calls_for_key(key)).collect()
+    }
+
+    fn calls_for_key(&mut self, key: &Bytes) -> Vec<Vec<Bytes>> {
+        let Some(payload) = self.dump(key) else { return Vec::new() };
+        let expiry_ms = self.keyspace.expiry(key).map_or(0, |expiry| expiry.millis());
+        let word = Bytes::from_static;
+        let words = [word(b"RESTORE"), key.clone(), expiry_ms.to_string().into(), payload];
+        let restore = [&words[..], &[word(b"ABSTTL"), word(b"REPLACE")]].concat();
+        let dated =
+            hashslot_store::dated_fields(&self.keyspace, key).into_iter().map(|(field, at)| {
+                let (at, one) = (at.millis().to_string().into(), word(b"1"));
+                vec![word(b"HPEXPIREAT"), key.clone(), at, word(b"FIELDS"), one, field]
+            });
+        std::iter::once(restore).chain(dated).collect()
+    }
+
+    /// Executes internal commands without a client and queues their writes for propagation.
+    pub fn run_for_itself(&mut self, calls: Vec<Vec<Bytes>>) {
+        let additions = self.profile().additions;
+        for call in calls {
+            let mut context =
+                Context::new(self.now, Role::Master).with_dialect(self.profile().dialect);
+            let outcome = match additions.row(&call) {
+                Some(row) => row.execute(&mut self.keyspace, &mut context, &call.into()),
+                None => hashslot_store::execute(&mut self.keyspace, &mut context, &call),
+            };
+            self.also_propagate(outcome.propagate);
+        }
+    }
+}

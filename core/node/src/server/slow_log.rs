@@ -1,0 +1,231 @@
+//! SLOWLOG: the log of slow commands.
+//!
+//! The rule (Redis 7.0, `slowlog.c`; `server.c: call`): a command that took at least
+//! `slowlog-log-slower-than` microseconds is logged; 0 logs every command, -1 none. The log holds
+//! at most `slowlog-max-len` entries, newest first. Rejected and merely queued commands are not
+//! logged, nor are EXEC and a command that waits for replicas. A replica also logs the commands of
+//! its master's stream. An entry has at most 32 arguments of at most 128 bytes each, and states how
+//! much was omitted. Passwords are redacted.
+//!
+//! How we differ: durations come from the cost model and are mostly zero.
+
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+use hashslot_base::{ConnId, Span};
+use hashslot_store::{Flags, Group, Reply, Spec};
+
+use super::commands::{ANY_DATA, Run, ServerRow, help, wrong_subcommand};
+use super::{Config, Server, latency};
+
+const ARGS_MAX: usize = 32;
+const ARG_BYTES_MAX: usize = 128;
+/// The number of entries that SLOWLOG GET returns by default.
+const TOLD_USUALLY: i64 = 10;
+
+/// The slow log and its settings.
+#[derive(Clone, Debug, Default)]
+pub(super) struct SlowLog {
+    /// The entries, newest first.
+    entries: VecDeque<Entry>,
+    /// The number of entries ever added, which is the next entry's ID.
+    count: i64,
+    /// The minimum duration of a logged command; `None` disables the log.
+    least: Option<Span>,
+    most: usize,
+    /// The duration of the current command so far.
+    pub(super) taken: Span,
+}
+
+#[derive(Clone, Debug)]
+struct Entry {
+    number: i64,
+    at_s: u64,
+    taken: Span,
+    args: Vec<Bytes>,
+    from: String,
+    name: Bytes,
+}
+
+impl SlowLog {
+    pub(super) fn new(config: &Config) -> SlowLog {
+        let mut log = SlowLog::default();
+        log.follow(config);
+        log
+    }
+
+    /// Applies changed settings.
+    pub(super) fn follow(&mut self, config: &Config) {
+        let least = config.whole_number("slowlog-log-slower-than");
+        self.least = u64::try_from(least).ok().map(Span::from_micros);
+        self.most = usize::try_from(config.whole_number("slowlog-max-len")).unwrap_or(usize::MAX);
+    }
+}
+
+impl Server {
+    /// Records the duration of an executed command, from a client or the master, and logs the
+    /// command if it was slow.
+    pub(super) fn log_if_slow(&mut self, conn: ConnId, spec: &Spec, args: &[Bytes]) {
+        let taken = std::mem::replace(&mut self.slow_log.taken, Span::ZERO);
+        if taken > Span::ZERO {
+            let is_fast = spec.flags.contains(Flags::FAST);
+            latency::watch(self, if is_fast { "fast-command" } else { "command" }, taken);
+            self.stats.took(spec.name, taken);
+        }
+        let is_slow = self.slow_log.least.is_some_and(|least| taken >= least);
+        if !is_slow || spec.flags.contains(Flags::SKIP_SLOWLOG) {
+            return;
+        }
+        let Some((from, name)) = self.caller(conn) else { return };
+        let (at_s, args) = ((self.now + taken).seconds(), shortened(spec, args));
+        let log = &mut self.slow_log;
+        log.entries.push_front(Entry { number: log.count, at_s, taken, args, from, name });
+        log.count += 1;
+        log.entries.truncate(log.most);
+    }
+}
+
+/// Truncates and redacts a command's arguments for a slow log entry.
+fn shortened(spec: &Spec, args: &[Bytes]) -> Vec<Bytes> {
+    let told = if args.len() > ARGS_MAX { ARGS_MAX - 1 } else { args.len() };
+    let of_arg = |(place, arg): (usize, &Bytes)| match arg.len().checked_sub(ARG_BYTES_MAX) {
+        _ if (spec.hides)(args, place) => Bytes::from_static(b"(redacted)"),
+        None | Some(0) => arg.clone(),
+        Some(more) => {
+            let more = format!("... ({more} more bytes)");
+            [&arg[..ARG_BYTES_MAX], more.as_bytes()].concat().into()
+        }
+    };
+    let mut kept: Vec<Bytes> = args.iter().take(told).enumerate().map(of_arg).collect();
+    if told < args.len() {
+        kept.push(format!("... ({} more arguments)", args.len() - told).into());
+    }
+    kept
+}
+
+const fn spec(name: &'static str, arity: i32, usage: &'static str) -> Spec {
+    const COMMON: Spec = Spec {
+        flags: ANY_DATA.with(Flags::ADMIN),
+        summary: "The calls that took long.",
+        since: "2.2.12",
+        group: Group::Server,
+        ..Spec::BLANK
+    };
+    Spec { name, arity, usage, ..COMMON }
+}
+
+pub(super) const ROWS: &[ServerRow] = &[
+    ServerRow {
+        spec: spec("slowlog|get", -2, "[count]")
+            .tips(&["request_policy:all_nodes", "nondeterministic_output"]),
+        run: Run::Reply(|server, _, args| tell(&server.slow_log, args)),
+    },
+    ServerRow {
+        spec: spec("slowlog|len", 2, "").tips(&[
+            "request_policy:all_nodes",
+            "response_policy:agg_sum",
+            "nondeterministic_output",
+        ]),
+        run: Run::Reply(|server, _, _| Ok(Reply::Integer(server.slow_log.entries.len() as i64))),
+    },
+    ServerRow {
+        spec: spec("slowlog|reset", 2, "")
+            .tips(&["request_policy:all_nodes", "response_policy:all_succeeded"]),
+        run: Run::Reply(|server, _, _| {
+            server.slow_log.entries.clear();
+            Ok(Reply::ok())
+        }),
+    },
+    ServerRow {
+        spec: Spec {
+            flags: ANY_DATA,
+            summary: "What there is of this command.",
+            since: "6.2.0",
+            ..spec("slowlog|help", 2, "")
+        },
+        run: Run::Reply(|_, _, _| Ok(help::lines(help::SLOWLOG))),
+    },
+];
+
+fn tell(log: &SlowLog, args: &[Bytes]) -> Result<Reply, Reply> {
+    let count = match &args[2..] {
+        [] => TOLD_USUALLY,
+        [count] => hashslot_store::parse_integer(count)
+            .filter(|&count| count >= -1)
+            .ok_or_else(|| Reply::error("ERR count should be greater than or equal to -1"))?,
+        _ => return Err(wrong_subcommand(args)),
+    };
+    let entry = |entry: &Entry| {
+        Reply::Array(vec![
+            Reply::Integer(entry.number),
+            Reply::Integer(entry.at_s as i64),
+            Reply::Integer(entry.taken.micros() as i64),
+            Reply::Array(entry.args.iter().cloned().map(Reply::Bulk).collect()),
+            Reply::bulk(entry.from.clone()),
+            Reply::Bulk(entry.name.clone()),
+        ])
+    };
+    let count = usize::try_from(count).unwrap_or(usize::MAX);
+    Ok(Reply::Array(log.entries.iter().take(count).map(entry).collect()))
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::server::test_client::Server;
+
+    #[test]
+    fn with_a_bound_of_zero_every_call_that_ran_is_kept() {
+        let mut server = Server::start();
+        let client = server.connect();
+        server.ask(client, "PING");
+        assert_eq!(server.ask(client, "SLOWLOG LEN"), ":0\r\n");
+        server.ask(client, "CONFIG SET slowlog-log-slower-than 0");
+        for call in ["CLIENT SETNAME me", "NOSUCH", "PING 1 2", "AUTH secret", "ECHO hi"] {
+            server.ask(client, call);
+        }
+        let call = |number: i64, args: &str, name: &str| {
+            format!(
+                "*6\r\n:{number}\r\n:1000\r\n:0\r\n{args}$15\r\n127.0.0.1:40001\r\n\
+                 ${}\r\n{name}\r\n",
+                name.len()
+            )
+        };
+        let shown = [
+            call(4, "*2\r\n$4\r\nECHO\r\n$2\r\nhi\r\n", "me"),
+            call(3, "*2\r\n$4\r\nAUTH\r\n$10\r\n(redacted)\r\n", "me"),
+        ];
+        assert_eq!(server.ask(client, "SLOWLOG GET 2"), format!("*2\r\n{}", shown.concat()));
+        assert_eq!(server.ask(client, "SLOWLOG LEN"), ":6\r\n");
+        server.ask(client, "CONFIG SET slowlog-max-len 2");
+        assert_eq!(server.ask(client, "SLOWLOG LEN"), ":2\r\n");
+        server.ask(client, "CONFIG SET slowlog-log-slower-than -1");
+        server.ask(client, "SLOWLOG RESET");
+        assert_eq!(server.ask(client, "SLOWLOG LEN"), ":0\r\n");
+    }
+
+    #[test]
+    fn a_long_call_is_shortened_and_a_password_is_not_told() {
+        let mut server = Server::start();
+        let client = server.connect();
+        server.ask(client, "CONFIG SET slowlog-log-slower-than 0");
+        server.ask(client, "CONFIG SET requirepass secret masterauth secret2 save 1");
+        let shown = server.ask(client, "SLOWLOG GET 1");
+        assert!(!shown.contains("secret") && shown.contains("(redacted)"), "{shown}");
+        server.ask(client, &format!("ECHO {}", "x".repeat(130)));
+        let shown = server.ask(client, "SLOWLOG GET 1");
+        assert!(shown.contains(&format!("\r\n{}... (2 more bytes)\r\n", "x".repeat(128))));
+        server.ask(client, &format!("DEBUG DIGEST-VALUE {}", "k ".repeat(39)));
+        let shown = server.ask(client, "SLOWLOG GET 1");
+        assert!(shown.contains("*32\r\n") && shown.contains("... (10 more arguments)"), "{shown}");
+    }
+
+    #[test]
+    fn a_call_that_sleeps_is_slow() {
+        let mut server = Server::start();
+        let client = server.connect();
+        server.ask(client, "DEBUG SLEEP 0.009");
+        server.ask(client, "DEBUG SLEEP 0.02");
+        let shown = server.ask(client, "SLOWLOG GET");
+        assert!(shown.starts_with("*1\r\n*6\r\n:0\r\n:1000\r\n:20000\r\n"), "{shown}");
+    }
+}

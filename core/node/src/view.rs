@@ -1,0 +1,173 @@
+//! Read-only access to a node's state, for views, invariants and conditions.
+//!
+//! This file has no protocol rules, and no node uses it to read another node's state.
+
+use std::sync::Arc;
+
+use hashslot_base::{ConnId, NodeId, Slot, SlotSet};
+use hashslot_store::Keyspace;
+
+use crate::cluster::Member;
+use crate::server::Replication;
+use crate::{Belief, Config, Durable, End, Found, Gauges, Health, Node, Open, Role, sentinel_view};
+
+impl Node {
+    /// The node's cluster id or Sentinel id; for a standalone server, its run id.
+    pub fn id(&self) -> NodeId {
+        if let Some(sentinel) = self.sentinel.as_deref() {
+            return sentinel.id();
+        }
+        self.member.as_ref().map_or_else(|| self.server.run_id(), Member::id)
+    }
+
+    /// The id by which other nodes' views and [`Node::master`] refer to this node. Outside cluster
+    /// mode it is derived from the address.
+    pub fn known_as(&self) -> NodeId {
+        if self.is_alone() { NodeId::at(self.server.listens_at()) } else { self.id() }
+    }
+
+    /// Whether the node runs in Sentinel mode.
+    #[inline(always)]
+    pub fn is_sentinel(&self) -> bool {
+        self.sentinel.is_some()
+    }
+
+    /// The node's role in its own view.
+    pub fn role(&self) -> Role {
+        match self.is_master() {
+            true => Role::Master,
+            false if self.is_sentinel() => Role::Sentinel,
+            false => Role::Replica { of: self.master() },
+        }
+    }
+
+    /// Whether the node is a master in its own view.
+    pub fn is_master(&self) -> bool {
+        match &self.member {
+            Some(member) => member.is_master(),
+            None => !self.is_sentinel() && self.config().replica_of.is_none(),
+        }
+    }
+
+    /// The master that this node replicates.
+    pub fn master(&self) -> Option<NodeId> {
+        match &self.member {
+            Some(member) => member.master(),
+            None => self.config().replica_of.map(NodeId::at),
+        }
+    }
+
+    /// The cluster state in this node's view; always ok outside cluster mode.
+    pub fn health(&self) -> Health {
+        self.member.as_ref().map_or(Health::Ok, Member::health)
+    }
+
+    /// The node's `currentEpoch`; 0 outside cluster mode.
+    pub fn current_epoch(&self) -> u64 {
+        self.member.as_ref().map_or(0, Member::current_epoch)
+    }
+
+    /// The current epoch as saved in nodes.conf.
+    pub fn saved_epoch(&self) -> u64 {
+        self.member.as_ref().map_or(0, Member::saved_epoch)
+    }
+
+    /// This node's config epoch, or its master's if it is a replica.
+    pub fn config_epoch(&self) -> u64 {
+        self.member.as_ref().map_or(0, Member::config_epoch)
+    }
+
+    /// The slots that this node itself serves.
+    pub fn own_slots(&self) -> &SlotSet {
+        static NONE: SlotSet = SlotSet::EMPTY;
+        self.member.as_ref().map_or(&NONE, Member::own_slots)
+    }
+
+    /// The owner of a slot in this node's view.
+    pub fn owner_of(&self, slot: Slot) -> Option<NodeId> {
+        self.member.as_ref()?.owner_of(slot)
+    }
+
+    /// This node's migrating and importing slots, each with its target or source node.
+    pub fn open_slots(&self) -> impl Iterator<Item = (Slot, Open<NodeId>)> + '_ {
+        self.member.iter().flat_map(Member::open_slots)
+    }
+
+    /// This node's view of every known node, itself first. Empty for a standalone server.
+    pub fn beliefs(&self) -> impl Iterator<Item = Belief<'_>> {
+        let offset = self.replication().offset();
+        self.member.iter().flat_map(move |member| member.beliefs(offset)).chain(self.sighted())
+    }
+
+    /// A Sentinel's view of itself and its instances; empty for other nodes.
+    #[inline(always)]
+    fn sighted(&self) -> Vec<Belief<'_>> {
+        let Some(sentinel) = self.sentinel.as_deref() else { return Vec::new() };
+        sentinel_view::beliefs(sentinel, self.server.listens_at())
+    }
+
+    /// This node's view of the node `id`; `None` if it is unknown.
+    pub fn belief_about(&self, id: NodeId) -> Option<Belief<'_>> {
+        if self.is_sentinel() {
+            return self.sighted().into_iter().find(|belief| belief.id == id);
+        }
+        self.member.as_ref()?.belief_about(id, self.replication().offset())
+    }
+
+    /// Whether cluster mode is disabled, as on a standalone server or a Sentinel.
+    pub fn is_alone(&self) -> bool {
+        self.member.is_none()
+    }
+
+    /// The last saved nodes.conf, which a restart will load. Empty outside cluster mode.
+    pub fn durable(&self) -> Arc<Durable> {
+        self.member.as_ref().map_or_else(Arc::default, Member::durable)
+    }
+
+    /// The dataset that a restart would load if the process ended now in the way `end`.
+    pub fn on_disk(&self, end: End) -> Found {
+        self.server.on_disk(end)
+    }
+
+    /// The node's current configuration.
+    pub fn config(&self) -> &Config {
+        self.server.config()
+    }
+
+    /// The configuration that the next start loads: that of this start, or what CONFIG REWRITE
+    /// wrote.
+    pub fn config_file(&self) -> &Config {
+        self.server.config_file()
+    }
+
+    /// The node's replication state.
+    pub fn replication(&self) -> &Replication {
+        self.server.replication()
+    }
+
+    /// The node's keyspace.
+    pub fn keyspace(&self) -> &Keyspace {
+        self.server.keyspace()
+    }
+
+    /// A snapshot of the metrics that INFO, PUBSUB and ACL USERS would report.
+    pub fn gauges(&self) -> Gauges {
+        Gauges::of(&self.server)
+    }
+
+    /// The number of writes in the replication stream after `offset`; `None` if the backlog does
+    /// not cover it.
+    pub fn writes_after(&self, offset: u64) -> Option<u64> {
+        Gauges::writes_after(&self.server, offset)
+    }
+
+    /// The number of commands processed since startup or the last reset of the statistics.
+    pub fn commands_processed(&self) -> u64 {
+        self.server.commands_processed()
+    }
+
+    /// The number of bytes in a client's query buffer that do not yet form a complete command.
+    pub fn unused_input(&self, conn: ConnId) -> usize {
+        self.server.unused_input(conn)
+    }
+}

@@ -1,0 +1,214 @@
+//! Actors: the servers and clients of a world, which turn inputs into effects.
+//!
+//! Servers and clients are pure state machines. This module adds the runtime state that only the
+//! world has: whether the process runs, its incarnation, its clock offset, the inputs buffered
+//! while it is paused or busy, and its next wake-up.
+
+use std::collections::VecDeque;
+
+use hashslot_base::{ActorId, ConnId, Dice, EventId, Span, Time};
+use hashslot_node::{Caused, Input, Node, Packet};
+
+use crate::client::workload::Workload;
+use crate::client::{Client, ClientEffect, ClientInput};
+
+/// The period of `serverCron` (hz 10).
+pub const TICK: Span = Span::from_millis(100);
+const TICK_LATE_MAX: u64 = 1_000;
+
+/// A participant in the simulation: a server or a client.
+#[derive(Clone, Debug)]
+pub enum Actor {
+    /// A Redis server process.
+    Server(Box<Server>),
+    /// A client, the workload, or the external clients.
+    User(Box<User>),
+}
+
+/// A node together with its process state, clock offset and cron timer.
+#[derive(Clone, Debug)]
+pub struct Server {
+    /// The node's state machine.
+    pub node: Node,
+    /// The state of the node's process.
+    pub process: Process,
+    /// The number of restarts of the process.
+    pub incarnation: u32,
+    /// The event that left work for the next iteration of the event loop.
+    pub left_by: Option<EventId>,
+    /// The offset of the node's clock from simulated time, in microseconds.
+    clock_offset: i64,
+    timer: Dice,
+}
+
+/// The state of a server process.
+#[derive(Clone, Debug)]
+pub enum Process {
+    /// Handling inputs normally.
+    Running,
+    /// Stopped, as by SIGSTOP; inputs and a due cron tick are deferred.
+    Paused { missed: Missed },
+    /// Executing a blocking command; inputs are deferred.
+    Busy(Box<Busy>),
+    /// Terminated, or its machine crashed; `node` holds the last state.
+    Ended,
+}
+
+/// The state of a process that is executing a blocking command (DEBUG SLEEP, MIGRATE).
+#[derive(Clone, Debug)]
+pub struct Busy {
+    /// The effects to perform when the command completes.
+    pub left: Unfinished,
+    /// The inputs deferred while the process is busy.
+    pub missed: Missed,
+    /// The time at which the command completes or times out.
+    pub until: Time,
+    /// The connection whose input the command is waiting for, if any.
+    pub awaits: Option<ConnId>,
+}
+
+/// The effects of an input that were deferred because the process became busy.
+#[derive(Clone, Debug)]
+pub struct Unfinished {
+    /// The effects not yet performed, in order.
+    pub rest: Vec<Caused>,
+    /// The event of the input that produced the effects.
+    pub input: Option<EventId>,
+    /// For each effect already performed, its event if it recorded a fact.
+    pub facts: Vec<Option<EventId>>,
+}
+
+/// The inputs deferred while a process is paused or busy.
+#[derive(Clone, Debug, Default)]
+pub struct Missed {
+    /// The network inputs, in order of arrival.
+    pub inbox: VecDeque<Waiting>,
+    /// Whether the cron timer fired at least once.
+    pub tick: bool,
+}
+
+/// An input awaiting delivery to an actor, with its sender and cause.
+#[derive(Clone, Debug)]
+pub struct Waiting {
+    /// The input to deliver.
+    pub input: Input,
+    /// The actor at the other end of the connection, if any.
+    pub peer: Option<ActorId>,
+    /// The event that caused the input.
+    pub cause: Option<EventId>,
+}
+
+/// A client-side actor: one client, the workload, or all external clients.
+#[derive(Clone, Debug)]
+pub struct User {
+    /// The state machine behind this actor.
+    pub who: Who,
+    /// The earliest wake-up already scheduled for this actor.
+    pub wakes_at: Option<Time>,
+}
+
+/// The kind of a client-side actor, with its state.
+#[derive(Clone, Debug)]
+pub enum Who {
+    /// A single simulated client.
+    Client(Client),
+    /// The generator of background reads and writes.
+    Workload(Workload),
+    /// All external clients; their incoming traffic goes to the outbox.
+    Outside,
+}
+
+impl Server {
+    /// Creates a server with a running process. `name` is its port, and selects the timer's RNG
+    /// stream.
+    pub fn new(node: Node, seed: u64, name: &str, incarnation: u32, clock_offset: i64) -> Server {
+        let timer = Dice::new(seed, &format!("timer {name}"), incarnation);
+        let (process, left_by) = (Process::Running, None);
+        Server { node, process, incarnation, left_by, clock_offset, timer }
+    }
+
+    /// Returns the node's wall-clock time: `epoch` plus `now` plus its clock offset.
+    pub fn clock(&self, epoch: Time, now: Time) -> Time {
+        Time::from_micros((epoch.micros() + now.micros()).saturating_add_signed(self.clock_offset))
+    }
+
+    /// The offset of the node's clock from simulated time, in microseconds.
+    pub fn clock_offset(&self) -> i64 {
+        self.clock_offset
+    }
+
+    /// Shifts the node's clock by `micros`; a negative value sets it back.
+    pub fn jump(&mut self, micros: i64) {
+        self.clock_offset = self.clock_offset.saturating_add(micros);
+    }
+
+    /// Returns whether the process is running, as opposed to paused, busy or terminated.
+    pub fn is_running(&self) -> bool {
+        matches!(self.process, Process::Running)
+    }
+
+    /// Samples the delay before the first cron tick, less than `within`.
+    pub fn first_tick(&mut self, within: Span) -> Span {
+        Span::from_micros(self.timer.below(within.micros()))
+    }
+
+    /// Reseeds the cron timer's RNG with `fate`.
+    pub fn turn_timer(&mut self, fate: u64) {
+        self.timer.turn(fate);
+    }
+
+    /// Samples the delay before the next cron tick: the period plus up to 1 ms of jitter.
+    pub fn next_tick(&mut self) -> Span {
+        self.node.draw_period(&mut self.timer).unwrap_or(TICK)
+            + Span::from_micros(self.timer.below(TICK_LATE_MAX + 1))
+    }
+}
+
+impl User {
+    /// Creates an actor with no wake-up scheduled.
+    pub fn new(who: Who) -> User {
+        User { who, wakes_at: None }
+    }
+
+    /// Passes an input to the client or workload and appends its effects to `out`.
+    pub fn handle(&mut self, now: Time, input: ClientInput, out: &mut Vec<ClientEffect>) {
+        match &mut self.who {
+            Who::Client(client) => client.handle(now, input, out),
+            Who::Workload(workload) => workload.handle(now, input, out),
+            Who::Outside => {}
+        }
+    }
+
+    /// Records and returns the next wake-up to schedule; `None` if none is needed or one is already
+    /// scheduled by then.
+    pub fn new_wake(&mut self) -> Option<Time> {
+        let wanted = match &self.who {
+            Who::Client(client) => client.wakes_at(),
+            Who::Workload(workload) => workload.wakes_at(),
+            Who::Outside => None,
+        }?;
+        if self.wakes_at.is_some_and(|known| known <= wanted) {
+            return None;
+        }
+        self.wakes_at = Some(wanted);
+        Some(wanted)
+    }
+}
+
+/// Converts a network input to a client input; `None` for inputs that only servers handle (timers,
+/// accepts, bus and replication packets).
+pub fn client_input(input: Input) -> Option<ClientInput> {
+    match input {
+        Input::LinkUp { conn } => Some(ClientInput::LinkUp { conn }),
+        Input::LinkRefused { conn } => Some(ClientInput::LinkRefused { conn }),
+        Input::LinkClosed { conn } => Some(ClientInput::LinkClosed { conn }),
+        Input::Received { conn, packet: Packet::Client(bytes) } => {
+            Some(ClientInput::Received { conn, bytes })
+        }
+        Input::Started
+        | Input::Tick
+        | Input::GaveUp { .. }
+        | Input::Accepted { .. }
+        | Input::Received { packet: Packet::Bus(_) | Packet::Replication(_), .. } => None,
+    }
+}

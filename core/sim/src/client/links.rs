@@ -1,0 +1,85 @@
+//! A client's connections and their read buffers.
+
+use bytes::BytesMut;
+use hashslot_base::ConnId;
+use hashslot_store::{Reply, decode_reply};
+
+use super::io::{ClientEffect, Endpoint};
+use super::push::Listening;
+
+/// A connection opened by the client.
+#[derive(Clone, Debug)]
+pub(super) struct Link {
+    pub conn: ConnId,
+    pub to: Endpoint,
+    pub state: LinkState,
+    /// The subscription counts on this connection.
+    pub listening: Listening,
+    /// Received bytes that do not yet form a complete reply.
+    pub rest: BytesMut,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum LinkState {
+    Opening,
+    Open,
+}
+
+/// A client's connections, in the order they were opened.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Links {
+    list: Vec<Link>,
+    opened: u32,
+}
+
+impl Links {
+    pub fn to(&self, node: Endpoint) -> Option<&Link> {
+        self.list.iter().find(|link| link.to == node)
+    }
+
+    pub fn open(&mut self, to: Endpoint, out: &mut Vec<ClientEffect>) {
+        let conn = ConnId(self.opened);
+        self.opened += 1;
+        let (state, listening) = (LinkState::Opening, Listening::default());
+        self.list.push(Link { conn, to, state, listening, rest: BytesMut::new() });
+        out.push(ClientEffect::Connect { conn, to });
+    }
+
+    /// Returns the connection with this ID.
+    pub fn on(&mut self, conn: ConnId) -> Option<&mut Link> {
+        self.list.iter_mut().find(|link| link.conn == conn)
+    }
+
+    /// Removes a connection that is already closed.
+    pub fn forget(&mut self, conn: ConnId) -> Option<Link> {
+        let place = self.list.iter().position(|link| link.conn == conn)?;
+        Some(self.list.remove(place))
+    }
+
+    /// Closes the connection to `node`, if there is one.
+    pub fn close(&mut self, node: Endpoint, out: &mut Vec<ClientEffect>) {
+        if let Some(place) = self.list.iter().position(|link| link.to == node) {
+            out.push(ClientEffect::Close { conn: self.list.remove(place).conn });
+        }
+    }
+
+    /// Closes all connections except the one to `node`.
+    pub fn close_others(&mut self, node: Endpoint, out: &mut Vec<ClientEffect>) {
+        self.list.retain(|link| {
+            if link.to != node {
+                out.push(ClientEffect::Close { conn: link.conn });
+            }
+            link.to == node
+        });
+    }
+
+    /// Decodes the next complete reply on a connection. A protocol error, which no server produces,
+    /// clears the buffer.
+    pub fn next_reply(&mut self, conn: ConnId) -> Option<Reply> {
+        let link = self.on(conn)?;
+        decode_reply(&mut link.rest).unwrap_or_else(|_| {
+            link.rest.clear();
+            None
+        })
+    }
+}

@@ -1,0 +1,399 @@
+//! A simulated Redis client, implemented as a pure state machine like a node.
+//!
+//! There are three kinds. A *plain* client talks to one node and shows a redirect as an error. A
+//! *following* client (`redis-cli -c`) follows redirects and stays at the new node. A
+//! cluster-*aware* client caches the slot map, sends each command directly to the slot's owner, and
+//! updates the map when it is stale.
+//!
+//! One state machine serves all three. Each command is a [`Request`] that goes through round trips
+//! of three types: the command itself, a preceding ASKING, or a slot map refresh. Requests are
+//! served one at a time, in FIFO order. The differences between the kinds are captured in
+//! [`Rules`].
+//!
+//! The following client mirrors `redis-cli.c: cliSendCommand, cliReadReply, issueCommandRepeat`
+//! (Redis 7.0): it does not limit redirects, and sends ASKING as a separate round trip. The aware
+//! client behaves like the common client libraries: at most five redirects, at most three failed
+//! nodes, and a two-second timeout. After a failure it fetches the slot map from a node that has
+//! not failed, and gives up if the map still names the failed one.
+
+mod io;
+mod links;
+mod push;
+mod redirect;
+mod request;
+pub mod slot_cache;
+mod transcript;
+pub mod workload;
+
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+use hashslot_base::{ConnId, Span, Time, slot_of_key};
+use hashslot_store::{PrintForm, Reply, Spec, encode_call};
+
+use crate::step::ClientKind;
+pub use io::{
+    Args, ClientEffect, ClientInput, ClientNote, Endpoint, Failure, KeyNumber, News, Redirect,
+    Refusal, Then, Timing,
+};
+use links::{Link, LinkState, Links};
+pub use redirect::resolve;
+pub(super) use redirect::{SentOn, redirect};
+pub use request::PATIENCE;
+use request::{Errand, Request, Stage, TIMEOUT};
+use slot_cache::SlotCache;
+
+/// The redirect limit, retry limit and timeout of a client kind.
+struct Rules {
+    redirects_max: u32,
+    failures_max: usize,
+    timeout: Option<Span>,
+}
+
+const fn rules(kind: ClientKind) -> Rules {
+    match kind {
+        ClientKind::Plain => Rules { redirects_max: 0, failures_max: 0, timeout: None },
+        ClientKind::Follow => Rules { redirects_max: u32::MAX, failures_max: 0, timeout: None },
+        ClientKind::Aware => Rules { redirects_max: 5, failures_max: 3, timeout: Some(TIMEOUT) },
+    }
+}
+
+/// A simulated Redis client: its connections, slot cache and request queue.
+#[derive(Clone, Debug)]
+pub struct Client {
+    kind: ClientKind,
+    patience: Span,
+    /// The default node; for a following client, the target of the last redirect.
+    at: Endpoint,
+    cache: SlotCache,
+    links: Links,
+    /// Pending requests in FIFO order; only the first is in flight.
+    requests: VecDeque<Request>,
+}
+
+impl Client {
+    /// Creates a client with the seed node `via`. It connects lazily, on the first command.
+    pub fn new(kind: ClientKind, via: Endpoint) -> Client {
+        Client {
+            kind,
+            patience: PATIENCE,
+            at: via,
+            cache: SlotCache::default(),
+            links: Links::default(),
+            requests: VecDeque::new(),
+        }
+    }
+
+    /// Sets how long a command may go unanswered before `(waiting)` is printed.
+    pub fn with_patience(self, patience: Span) -> Client {
+        Client { patience, ..self }
+    }
+
+    /// The client's kind: plain, following or cluster-aware.
+    pub fn kind(&self) -> ClientKind {
+        self.kind
+    }
+
+    /// The default node, used when the slot cache names no owner.
+    pub fn at(&self) -> Endpoint {
+        self.at
+    }
+
+    /// The cached slot map; empty unless the client is cluster-aware.
+    pub fn cache(&self) -> &SlotCache {
+        &self.cache
+    }
+
+    /// The number of commands that have neither completed nor failed.
+    pub fn unanswered(&self) -> usize {
+        self.requests.len()
+    }
+
+    /// The time at which the client next needs a [`ClientInput::Wake`]. Early wake-ups are
+    /// harmless.
+    pub fn wakes_at(&self) -> Option<Time> {
+        let patience = self.requests.iter().find_map(Request::patience_ends);
+        patience.into_iter().chain(self.times_out_at()).min()
+    }
+
+    /// Handles one input and appends the resulting effects to `out`.
+    pub fn handle(&mut self, now: Time, input: ClientInput, out: &mut Vec<ClientEffect>) {
+        match input {
+            ClientInput::Ask(args) => {
+                self.requests.push_back(Request::new(args, now, self.patience));
+                if self.requests.len() == 1 {
+                    self.dispatch(now, out);
+                }
+            }
+            ClientInput::Wake => self.on_wake(now, out),
+            ClientInput::LinkUp { conn } => {
+                if let Some(link) = self.links.on(conn) {
+                    link.state = LinkState::Open;
+                    let node = link.to;
+                    self.on_link_up(node, now, out);
+                }
+            }
+            ClientInput::LinkRefused { conn } => {
+                if let Some(link) = self.links.forget(conn) {
+                    self.on_failure(link.to, Failure::Refused, now, out);
+                }
+            }
+            ClientInput::LinkClosed { conn } => {
+                if let Some(link) = self.links.forget(conn) {
+                    self.miss_news(&link, out);
+                    self.on_failure(link.to, Failure::Closed, now, out);
+                }
+            }
+            ClientInput::Received { conn, bytes } => self.on_received(conn, bytes, now, out),
+        }
+    }
+
+    /// Reports a closed connection immediately if it had subscriptions. Other clients notice with
+    /// their next command.
+    fn miss_news(&self, link: &Link, out: &mut Vec<ClientEffect>) {
+        let (node, asks) = (link.to, self.requests.front().and_then(|request| request.stage));
+        if link.listening.is_any() && asks.is_none_or(|stage| stage.node != node) {
+            let (how, then, timing) = (Failure::Closed, Then::GivesUp, Timing::Late);
+            out.push(note(ClientNote::Failed { node, how, then, timing }));
+        }
+    }
+
+    fn times_out_at(&self) -> Option<Time> {
+        let request = self.requests.front()?;
+        let stage = request.stage?;
+        let takes_its_time =
+            request.may_block && stage.errand == Errand::Command && stage.sent_on.is_some();
+        let timeout = rules(self.kind).timeout.filter(|_| !takes_its_time)?;
+        Some(stage.since + timeout)
+    }
+
+    fn on_wake(&mut self, now: Time, out: &mut Vec<ClientEffect>) {
+        for request in &mut self.requests {
+            if request.patience_ends().is_some_and(|end| end <= now) {
+                request.lose_patience();
+                out.push(note(ClientNote::Waiting { since: now.since(request.asked_at) }));
+            }
+        }
+        if self.times_out_at().is_some_and(|end| end <= now) {
+            self.on_timeout(now, out);
+        }
+    }
+
+    fn on_timeout(&mut self, now: Time, out: &mut Vec<ClientEffect>) {
+        let Some(stage) = self.requests.front().and_then(|request| request.stage) else { return };
+        let how = match stage.sent_on {
+            Some(_) => Failure::ReplyTimeout,
+            None => Failure::ConnectTimeout,
+        };
+        self.links.close(stage.node, out);
+        self.on_failure(stage.node, how, now, out);
+    }
+
+    /// Routes the first request to its slot's owner. An aware client with an empty cache fetches
+    /// the slot map first.
+    fn dispatch(&mut self, now: Time, out: &mut Vec<ClientEffect>) {
+        let Some(request) = self.requests.front() else { return };
+        let owner = self.owner_of(request);
+        let lacks_map = self.kind == ClientKind::Aware && self.cache.is_empty();
+        let errand = if lacks_map { Errand::Refresh } else { Errand::Command };
+        self.turn_to(owner, errand, now, out);
+    }
+
+    /// Directs the first request to `node`: sends it if connected, and connects otherwise.
+    fn turn_to(&mut self, node: Endpoint, errand: Errand, now: Time, out: &mut Vec<ClientEffect>) {
+        let Some(request) = self.requests.front_mut() else { return };
+        request.stage = Some(Stage { node, errand, since: now, sent_on: None });
+        match self.links.to(node).map(|link| link.state) {
+            Some(LinkState::Open) => self.on_link_up(node, now, out),
+            Some(LinkState::Opening) => {}
+            None => self.links.open(node, out),
+        }
+    }
+
+    /// Sends the first request if it was waiting for the connection to `node`.
+    fn on_link_up(&mut self, node: Endpoint, now: Time, out: &mut Vec<ClientEffect>) {
+        let Some(conn) = self.links.to(node).map(|link| link.conn) else { return };
+        let Some(request) = self.requests.front_mut() else { return };
+        let waits = |stage: &&mut Stage| stage.node == node && stage.sent_on.is_none();
+        let Some(stage) = request.stage.as_mut().filter(waits) else { return };
+        (stage.sent_on, stage.since) = (Some(conn), now);
+        let args = match stage.errand {
+            Errand::Command => request.args.clone(),
+            Errand::Asking => Args::from([Bytes::from_static(b"ASKING")]),
+            Errand::Refresh => {
+                Args::from([Bytes::from_static(b"CLUSTER"), Bytes::from_static(b"SLOTS")])
+            }
+        };
+        let bytes = encode_call(&args);
+        out.push(note(ClientNote::Asked { node, args }));
+        out.push(ClientEffect::Send { conn, bytes });
+    }
+
+    fn on_received(&mut self, conn: ConnId, bytes: Bytes, now: Time, out: &mut Vec<ClientEffect>) {
+        let Some(link) = self.links.on(conn) else { return };
+        link.rest.extend_from_slice(&bytes);
+        let node = link.to;
+        // Pushes that arrive in the same chunk after a reply are printed with that reply.
+        let mut timing = Timing::Late;
+        while let Some(reply) = self.links.next_reply(conn) {
+            if let Some(timing) = self.told_beside(conn, &reply, timing) {
+                out.push(note(ClientNote::Pushed { node, news: reply, timing }));
+                continue;
+            }
+            let Some(request) = self.requests.front_mut() else { continue };
+            // An unsolicited reply is the error that a server sends before it closes the
+            // connection.
+            let Some(stage) = request.stage_on(conn) else { continue };
+            request.round_trips += u32::from(stage.errand != Errand::Refresh);
+            match stage.errand {
+                Errand::Refresh => self.on_map(node, reply, now, out),
+                Errand::Asking => self.turn_to(node, Errand::Command, now, out),
+                Errand::Command => self.on_answer(node, reply, now, out),
+            }
+            timing = Timing::InTime;
+        }
+    }
+
+    /// Returns the timing with which to print `reply` if it is a push; `None` if it answers the
+    /// request. Also updates the subscription counts.
+    fn told_beside(&mut self, conn: ConnId, reply: &Reply, timing: Timing) -> Option<Timing> {
+        let request = self.requests.front().filter(|request| request.stage_on(conn).is_some());
+        let listening = &mut self.links.on(conn)?.listening;
+        let news = push::news(reply, *listening);
+        listening.hear(reply);
+        if request.is_some_and(|request| push::ends_listening(&request.args)) {
+            *listening = push::Listening::default();
+        }
+        match (news?, request) {
+            (push::News::Confirmation, Some(request))
+                if push::asks_for_confirmation(&request.args) =>
+            {
+                None
+            }
+            (_, Some(request)) => Some(request.timing()),
+            (_, None) => Some(timing),
+        }
+    }
+
+    /// Handles the reply to CLUSTER SLOTS. An empty map or an error leaves the cache unchanged.
+    fn on_map(&mut self, node: Endpoint, reply: Reply, now: Time, out: &mut Vec<ClientEffect>) {
+        let found = SlotCache::from_reply(&reply, node).unwrap_or_default();
+        let changed = if found == self.cache { News::Known } else { News::New };
+        let runs = found.runs().len() as u32;
+        out.push(note(ClientNote::CacheRefreshed { from: node, runs, changed }));
+        self.at = node;
+        if found.is_empty() {
+            return self.turn_to(node, Errand::Command, now, out);
+        }
+        self.cache = found;
+        match self.failure_of_owner() {
+            Some((owner, how)) => self.give_up(owner, how, now, out),
+            None => self.dispatch(now, out),
+        }
+    }
+
+    /// Returns the first request's target and its failure, if that node has already failed this
+    /// request. No failover has happened yet, so an immediate retry is pointless.
+    fn failure_of_owner(&self) -> Option<(Endpoint, Failure)> {
+        let request = self.requests.front()?;
+        let owner = self.owner_of(request);
+        request.failed.iter().copied().find(|&(node, _)| node == owner)
+    }
+
+    /// Returns the cached owner of the request's slot, or the default node.
+    fn owner_of(&self, request: &Request) -> Endpoint {
+        let slot = first_key(&request.args).map(|key| slot_of_key(key));
+        slot.and_then(|slot| self.cache.owner(slot)).unwrap_or(self.at)
+    }
+
+    fn on_answer(&mut self, node: Endpoint, reply: Reply, now: Time, out: &mut Vec<ClientEffect>) {
+        let Some(request) = self.requests.front_mut() else { return };
+        let sent_on =
+            redirect(&reply, node).filter(|_| request.redirects < rules(self.kind).redirects_max);
+        let timing = request.timing();
+        let Some(SentOn { kind, slot, to, host }) = sent_on else {
+            let (round_trips, waited) = (request.round_trips, now.since(request.asked_at));
+            let form = PrintForm::of_call(&request.args);
+            let last_word = ClientNote::Answered { node, reply, form, round_trips, waited, timing };
+            return self.finish(last_word, now, out);
+        };
+        request.redirects += 1;
+        out.push(note(ClientNote::Redirected { kind, slot, to, host, timing }));
+        match self.kind {
+            ClientKind::Aware if kind == Redirect::Moved => self.cache.learn(slot, to),
+            ClientKind::Aware => {}
+            ClientKind::Plain | ClientKind::Follow => {
+                self.at = to;
+                self.links.close_others(to, out);
+            }
+        }
+        let errand = match kind {
+            Redirect::Moved => Errand::Command,
+            Redirect::Ask => Errand::Asking,
+        };
+        self.turn_to(to, errand, now, out);
+    }
+
+    /// Handles a node failure: if the first request depends on that node, retries through another
+    /// one or gives up.
+    fn on_failure(&mut self, node: Endpoint, how: Failure, now: Time, out: &mut Vec<ClientEffect>) {
+        let Some(request) = self.requests.front_mut() else { return };
+        if request.stage.is_none_or(|stage| stage.node != node) {
+            return;
+        }
+        request.failed.push((node, how));
+        let timing = request.timing();
+        let is_bounded = request.failed.len() <= rules(self.kind).failures_max;
+        match self.helper().filter(|_| is_bounded) {
+            Some(helper) => {
+                out.push(note(ClientNote::Failed { node, how, then: Then::TriesAgain, timing }));
+                self.turn_to(helper, Errand::Refresh, now, out);
+            }
+            None => self.give_up(node, how, now, out),
+        }
+    }
+
+    fn give_up(&mut self, node: Endpoint, how: Failure, now: Time, out: &mut Vec<ClientEffect>) {
+        if let Some(request) = self.requests.front() {
+            let timing = request.timing();
+            let failed = ClientNote::Failed { node, how, then: Then::GivesUp, timing };
+            self.finish(failed, now, out);
+        }
+    }
+
+    /// Picks the node to refresh the slot map from: the next one after the failed node, which
+    /// spreads the load, skipping nodes that have failed this request.
+    fn helper(&self) -> Option<Endpoint> {
+        let failed = &self.requests.front()?.failed;
+        let mut known = self.cache.nodes();
+        if !known.contains(&self.at) {
+            known.push(self.at);
+        }
+        let after = failed.last().and_then(|(last, _)| known.iter().position(|node| node == last));
+        let first = after.map_or(0, |place| place + 1) % known.len();
+        known.rotate_left(first);
+        let has_failed = |node| failed.iter().any(|&(other, _)| other == node);
+        known.into_iter().find(|&node| !has_failed(node))
+    }
+
+    /// Completes the first request with its final note and dispatches the next one.
+    fn finish(&mut self, last_word: ClientNote, now: Time, out: &mut Vec<ClientEffect>) {
+        out.push(note(last_word));
+        self.requests.pop_front();
+        self.dispatch(now, out);
+    }
+}
+
+/// Returns the key or shard channel by which a command is routed.
+fn first_key(args: &[Bytes]) -> Option<&Bytes> {
+    let name = args.first()?;
+    let named = |spec: &&Spec| name.eq_ignore_ascii_case(spec.name.as_bytes());
+    hashslot_node::specs_ever().find(named)?.keys_of(args).next()
+}
+
+fn note(note: ClientNote) -> ClientEffect {
+    ClientEffect::Note(note)
+}
+
+#[cfg(test)]
+mod tests;

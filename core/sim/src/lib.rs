@@ -1,0 +1,39 @@
+//! The deterministic discrete-event simulator.
+//!
+//! A [`World`] is the current state of a simulation: the actors, the network between them, and the
+//! event queue. `step_once` dispatches the next queue entry; `apply` executes a user's step.
+//! Everything that happens is an event, recorded in the [`Trace`] that the caller passes in.
+//!
+//! A world is a value. Cloning is cheap because actors and connections are copy-on-write; rewinding
+//! means replaying from an earlier clone.
+//!
+//! A world also evaluates conditions, checks invariants and hazards, fast-forwards quiescent
+//! periods, and accepts connections from external clients. A `Session` adds history, rewinding and
+//! branches.
+
+pub mod actor;
+pub mod bootstrap;
+pub mod checker;
+pub mod client;
+#[doc(hidden)]
+pub mod compat;
+pub mod condition;
+pub mod event;
+pub mod external;
+pub mod network;
+pub mod scheduler;
+pub mod session;
+pub mod step;
+pub mod trace;
+pub mod wait;
+mod world;
+
+pub use bootstrap::Setup;
+pub use client::Client;
+pub use client::workload::Workload;
+pub use event::{Event, EventKind};
+pub use external::{News, Outside};
+pub use session::Session;
+pub use trace::{Level, Trace};
+pub use wait::{Begun, Waited, Waits};
+pub use world::World;

@@ -1,0 +1,422 @@
+//! The simulated network: TCP connections between hosts.
+//!
+//! TCP shapes the way a cluster fails. A cut delays messages rather than losing them; a one-way cut
+//! stalls both directions; a dead process refuses connections while a dead machine is silent; the
+//! announcement of a promotion is 40 ms late because of Nagle's algorithm and delayed ACKs.
+//!
+//! A connection has two ends, each direction is a pipe that computes when its segments arrive, and
+//! hosts are joined by paths that may be cut or slow. This module combines them: sending, closing,
+//! delivery, and the effect of path, process and machine faults on connections.
+
+pub mod connection;
+mod handshake;
+pub mod paths;
+pub mod pipe;
+mod quiescent;
+pub mod slab;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use hashslot_base::{ActorId, Addr, ConnId, EventId, Span};
+use hashslot_node::{Input, Packet};
+
+use crate::event::{EventKind, Hold, Loss, What};
+use crate::scheduler::{Due, NetDue, Queue};
+use connection::{Connection, End, EndState, Key, Place, Side, Table};
+use paths::{Delay, Filter, HostState, Paths};
+use pipe::{Holder, Load, Passage, Pipe, Retried, Road, Segment, Way, Yard};
+
+/// An output of the network, to be handled by the world.
+#[derive(Clone, Debug)]
+pub enum Output {
+    /// An input for the actor `to`; `peer` is the other end, and `cause` the event that sent it.
+    Arrival { to: ActorId, peer: Option<ActorId>, input: Input, cause: Option<EventId> },
+    /// A segment was lost or held back at its sender; `cause` is the event that sent it.
+    Trouble { kind: EventKind, cause: EventId },
+}
+
+/// The simulated network: all hosts, paths and connections.
+#[derive(Clone, Debug)]
+pub struct Network {
+    paths: Paths,
+    tables: Vec<Arc<Table>>,
+    /// Storage for all segments written but not yet delivered.
+    yard: Yard,
+    /// The number of connections each actor has accepted.
+    accepted: Vec<u32>,
+    out: VecDeque<Output>,
+}
+
+impl Network {
+    /// Creates a network without hosts; `delay` is the default delay of every path.
+    pub fn new(seed: u64, delay: Delay) -> Network {
+        Network {
+            paths: Paths::new(seed, delay),
+            tables: Vec::new(),
+            yard: Yard::default(),
+            accepted: Vec::new(),
+            out: VecDeque::new(),
+        }
+    }
+
+    /// Adds a host and returns its actor ID; IDs are sequential.
+    pub fn add_host(&mut self, name: Arc<str>, addr: Option<Addr>) -> ActorId {
+        self.tables.push(Arc::default());
+        self.accepted.push(0);
+        self.paths.add(name, addr)
+    }
+
+    /// The hosts and the paths between them.
+    pub fn paths(&self) -> &Paths {
+        &self.paths
+    }
+
+    /// The hosts and the paths between them, mutably.
+    pub fn paths_mut(&mut self) -> &mut Paths {
+        &mut self.paths
+    }
+
+    /// Removes and returns the oldest pending output.
+    pub fn next_output(&mut self) -> Option<Output> {
+        self.out.pop_front()
+    }
+
+    /// Writes a packet to a connection and returns the peer. Does nothing and returns `None` if the
+    /// connection is closed.
+    pub fn send(
+        &mut self,
+        from: (ActorId, ConnId),
+        packet: Packet,
+        sent: EventId,
+        queue: &mut Queue,
+    ) -> Option<ActorId> {
+        let place = self.tables[usize::from(from.0.0)].held(from.1)?;
+        let (near, far) = find(&mut self.tables, place.key)?.pair_mut(place.side);
+        near.pipe.push(Segment { load: Load::Packet(packet), sent }, &mut self.yard);
+        let to = far.actor;
+        if near.state == EndState::Open {
+            let mut road = road(&mut self.paths, place, (near.actor, to), queue);
+            let passage = near.pipe.pump(&mut road);
+            acknowledge(passage, far, &mut road);
+            self.passed(place, passage);
+        }
+        Some(to)
+    }
+
+    /// Returns the actor's end of a connection and the opposite end.
+    pub fn ends_of(&self, actor: ActorId, conn: ConnId) -> Option<(&End, &End)> {
+        self.ends(self.tables[usize::from(actor.0)].held(conn)?)
+    }
+
+    /// Returns the actor at the other end of a connection.
+    pub fn peer(&self, actor: ActorId, conn: ConnId) -> Option<ActorId> {
+        Some(self.ends_of(actor, conn)?.1.actor)
+    }
+
+    /// Iterates over the segments written at `end` that have not arrived.
+    pub fn under_way(&self, end: &End) -> impl Iterator<Item = &Segment> {
+        end.pipe.segments(&self.yard)
+    }
+
+    /// Returns the number of sockets that an actor holds.
+    pub fn held(&self, actor: ActorId) -> usize {
+        self.tables[usize::from(actor.0)].held_count()
+    }
+
+    /// Returns whether an actor has reached the limit of outgoing connections.
+    pub fn is_full(&self, actor: ActorId) -> bool {
+        self.tables[usize::from(actor.0)].is_full()
+    }
+
+    /// Closes an actor's end of a connection. The FIN reaches the peer after all data written
+    /// before it.
+    pub fn close(&mut self, actor: ActorId, conn: ConnId, closed: EventId, queue: &mut Queue) {
+        let Some(place) = self.tables[usize::from(actor.0)].held(conn) else { return };
+        self.table(actor).release(conn);
+        let Some(connection) = find(&mut self.tables, place.key) else { return };
+        let end = connection.end_mut(place.side);
+        end.state = EndState::Gone;
+        end.pipe.push(Segment { load: Load::Fin, sent: closed }, &mut self.yard);
+        if connection.is_over() {
+            return self.forget(place.key);
+        }
+        self.flow(place, queue, Pipe::finish);
+    }
+
+    /// Removes a connection and discards its segments.
+    fn forget(&mut self, key: Key) {
+        if let Some(mut connection) = self.table(key.opener).remove(key) {
+            for side in [Side::Opener, Side::Acceptor] {
+                connection.end_mut(side).pipe.clear(&mut self.yard);
+            }
+        }
+    }
+
+    /// Kills the host's process: the kernel closes all its connections.
+    pub fn kill(&mut self, actor: ActorId, killed: EventId, queue: &mut Queue) {
+        self.paths.set_state(actor, HostState::NoProcess);
+        let held = self.tables[usize::from(actor.0)].all_held();
+        for (conn, _) in held {
+            self.close(actor, conn, killed, queue);
+        }
+    }
+
+    /// Crashes the host's machine: its sockets vanish without notice to the peers.
+    pub fn crash(&mut self, actor: ActorId, queue: &mut Queue) {
+        self.paths.set_state(actor, HostState::Down);
+        let held = self.tables[usize::from(actor.0)].all_held();
+        for (conn, place) in held {
+            self.table(actor).release(conn);
+            let Some(connection) = find(&mut self.tables, place.key) else { continue };
+            let (near, far) = connection.pair_mut(place.side);
+            near.state = EndState::Gone;
+            near.pipe.on_sender_crashed(&mut self.yard);
+            far.pipe.on_receiver_crashed(place.across(), queue);
+            if connection.is_over() {
+                self.forget(place.key);
+            }
+        }
+    }
+
+    /// Brings the host up, with a listening process.
+    pub fn boot(&mut self, actor: ActorId, queue: &mut Queue) {
+        let was_down = self.paths.is_down(actor);
+        self.paths.set_state(actor, HostState::Up);
+        if was_down {
+            for peer in 0..self.tables.len() {
+                self.after_heal(ActorId(peer as u16), actor, queue);
+            }
+        }
+    }
+
+    /// Cuts one direction of a path: all its packets are dropped, including ACKs.
+    pub fn cut(&mut self, from: ActorId, to: ActorId, queue: &mut Queue) {
+        self.paths.cut(from, to);
+        let latency = self.paths.delay(from, to).latency;
+        for (_, place) in self.tables[usize::from(to.0)].all_held() {
+            if let Some(end) = self.end_towards(place, from) {
+                end.pipe.on_way_back_cut(latency, queue.now());
+            }
+        }
+    }
+
+    /// Heals one direction of a path; stalled data flows again at its next retransmission.
+    pub fn heal(&mut self, from: ActorId, to: ActorId, queue: &mut Queue) {
+        self.paths.heal(from, to);
+        self.after_heal(from, to, queue);
+        self.after_heal(to, from, queue);
+    }
+
+    /// Handles a network entry of the event queue.
+    pub fn handle(&mut self, due: NetDue, queue: &mut Queue) {
+        match due {
+            NetDue::SynArrives(key) => self.on_syn(key, queue),
+            NetDue::SynRetry(key) => self.on_syn_retry(key, queue),
+            NetDue::Established(key) => self.on_established(key, queue),
+            NetDue::Refused(key) => self.on_refused(key),
+            NetDue::Arrives(place) => self.on_arrival(place, queue),
+            NetDue::Flush(place) => self.flow(place, queue, Pipe::pump),
+            NetDue::Retry(place) => self.on_retry(place, queue),
+            NetDue::Reset(place) => self.on_reset(place),
+        }
+    }
+
+    fn on_arrival(&mut self, place: Place, queue: &mut Queue) {
+        let Some(connection) = find(&mut self.tables, place.key) else { return };
+        let (near, far) = connection.pair_mut(place.side);
+        let Some(segment) = near.pipe.land(&mut self.yard) else { return };
+        if far.state == EndState::Gone {
+            return self.answer_with_reset(place, queue);
+        }
+        let (from, to, conn) = (near.actor, far.actor, far.conn);
+        match segment.load {
+            Load::Packet(packet) => {
+                if let Some(filter) = filter(&packet)
+                    && self.paths.drops(from, to, filter)
+                {
+                    let what = What::of(&packet);
+                    let kind = EventKind::Lost { from, to, what, why: Loss::Filtered };
+                    return self.out.push_back(Output::Trouble { kind, cause: segment.sent });
+                }
+                let input = Input::Received { conn, packet };
+                self.arrive(to, Some(from), input, Some(segment.sent));
+            }
+            Load::Fin => {
+                self.let_go(place.across());
+                self.arrive(to, Some(from), Input::LinkClosed { conn }, Some(segment.sent));
+            }
+        }
+    }
+
+    fn on_retry(&mut self, place: Place, queue: &mut Queue) {
+        let Some(connection) = find(&mut self.tables, place.key) else { return };
+        let (end, far) = connection.pair_mut(place.side);
+        let mut road = road(&mut self.paths, place, (end.actor, far.actor), queue);
+        let holder = match end.state {
+            EndState::Gone => Holder::Nobody,
+            EndState::Open | EndState::Connecting { .. } => Holder::Process,
+        };
+        let is_alone = far.state == EndState::Gone;
+        match end.pipe.retry(holder, &mut road) {
+            Retried::Void | Retried::Again => {}
+            Retried::Resumed(Passage::Idle) if is_alone => self.answer_with_reset(place, queue),
+            Retried::Resumed(passage) => {
+                acknowledge(passage, far, &mut road);
+                self.passed(place, passage);
+            }
+            Retried::GaveUp => self.on_reset(place),
+        }
+    }
+
+    /// Resets this end of a connection and notifies its owner.
+    fn on_reset(&mut self, place: Place) {
+        let Some((end, far)) = self.ends(place) else { return };
+        let (actor, conn, state, peer) = (end.actor, end.conn, end.state, far.actor);
+        self.let_go(place);
+        if state != EndState::Gone {
+            self.arrive(actor, Some(peer), Input::LinkClosed { conn }, None);
+        }
+    }
+
+    /// Answers a segment for a closed socket with an RST, if the reverse path is open.
+    fn answer_with_reset(&mut self, place: Place, queue: &mut Queue) {
+        let Some((near, far)) = self.ends(place) else { return };
+        let (from, to) = (near.actor, far.actor);
+        if self.paths.way(to, from) == Way::Open {
+            let at = queue.now() + self.draw(to, from);
+            queue.push(at, Due::Net(NetDue::Reset(place)));
+        }
+    }
+
+    /// Marks this end as gone, and removes the connection if the other end is gone too.
+    fn let_go(&mut self, place: Place) {
+        let Some(connection) = self.connection(place.key) else { return };
+        let end = connection.end_mut(place.side);
+        end.state = EndState::Gone;
+        let (actor, conn) = (end.actor, end.conn);
+        let is_over = connection.is_over();
+        self.table(actor).release(conn);
+        if is_over {
+            self.forget(place.key);
+        }
+    }
+
+    /// Sends the segments waiting at this end, using the pipe method `way`.
+    fn flow(&mut self, place: Place, queue: &mut Queue, way: fn(&mut Pipe, &mut Road) -> Passage) {
+        let Some(connection) = find(&mut self.tables, place.key) else { return };
+        let (near, far) = connection.pair_mut(place.side);
+        let mut road = road(&mut self.paths, place, (near.actor, far.actor), queue);
+        let passage = way(&mut near.pipe, &mut road);
+        acknowledge(passage, far, &mut road);
+        self.passed(place, passage);
+    }
+
+    /// Reports a segment that was lost or held back.
+    fn passed(&mut self, place: Place, passage: Passage) {
+        let held = match passage {
+            Passage::Idle | Passage::Sent { .. } => return,
+            Passage::Held => Some(Hold::Nagle),
+            Passage::Behind => Some(Hold::Retransmission),
+            Passage::Lost => None,
+        };
+        let Some((near, far)) = self.ends(place) else { return };
+        let Some(segment) = near.pipe.last_waiting(&self.yard) else { return };
+        let (from, to, cause) = (near.actor, far.actor, segment.sent);
+        let what = match &segment.load {
+            Load::Packet(packet) => What::of(packet),
+            Load::Fin => What::End,
+        };
+        let kind = match held {
+            Some(why) => EventKind::Held { from, to, what, why },
+            None => {
+                let is_cut = self.paths.is_cut(from, to);
+                let why = if is_cut { Loss::Cut } else { Loss::MachineDown };
+                EventKind::Lost { from, to, what, why }
+            }
+        };
+        self.out.push_back(Output::Trouble { kind, cause });
+    }
+
+    /// Restarts retransmission on the pipes from `from` to `to` whose ACK was lost, once both
+    /// directions are open.
+    fn after_heal(&mut self, from: ActorId, to: ActorId, queue: &mut Queue) {
+        if self.paths.way(from, to) == Way::Shut || self.paths.way(to, from) == Way::Shut {
+            return;
+        }
+        for (_, place) in self.tables[usize::from(from.0)].all_held() {
+            if let Some(end) = self.end_towards(place, to) {
+                end.pipe.on_healed(place, queue);
+            }
+        }
+    }
+
+    /// Returns this end if it is open and connected to `peer`.
+    fn end_towards(&mut self, place: Place, peer: ActorId) -> Option<&mut End> {
+        let connection = self.connection(place.key)?;
+        let is_there = connection.end(place.side.other()).actor == peer;
+        let end = connection.end_mut(place.side);
+        (is_there && end.state == EndState::Open).then_some(end)
+    }
+
+    fn draw(&mut self, from: ActorId, to: ActorId) -> Span {
+        let delay = self.paths.delay(from, to);
+        let jitter = self.paths.dice(from, to).below(delay.jitter.micros() + 1);
+        delay.latency + Span::from_micros(jitter)
+    }
+
+    /// Returns the end `place` and the opposite end.
+    fn ends(&self, place: Place) -> Option<(&End, &End)> {
+        let connection = self.tables[usize::from(place.key.opener.0)].get(place.key)?;
+        Some((connection.end(place.side), connection.end(place.side.other())))
+    }
+
+    fn arrive(&mut self, to: ActorId, peer: Option<ActorId>, input: Input, cause: Option<EventId>) {
+        self.out.push_back(Output::Arrival { to, peer, input, cause });
+    }
+
+    fn connection(&mut self, key: Key) -> Option<&mut Connection> {
+        find(&mut self.tables, key)
+    }
+
+    fn table(&mut self, actor: ActorId) -> &mut Table {
+        Arc::make_mut(&mut self.tables[usize::from(actor.0)])
+    }
+}
+
+fn find(tables: &mut [Arc<Table>], key: Key) -> Option<&mut Connection> {
+    Arc::make_mut(&mut tables[usize::from(key.opener.0)]).get_mut(key)
+}
+
+/// Returns the send context for the path from one host to another.
+fn road<'a>(
+    paths: &'a mut Paths,
+    place: Place,
+    (from, to): (ActorId, ActorId),
+    queue: &'a mut Queue,
+) -> Road<'a> {
+    let Delay { latency, jitter } = paths.delay(from, to);
+    let back_latency = paths.delay(to, from).latency;
+    let (forward, back) = (paths.way(from, to), paths.way(to, from));
+    let dice = paths.dice(from, to);
+    Road { place, forward, back, latency, jitter, back_latency, dice, queue }
+}
+
+/// Piggybacks an ACK for the opposite direction on data that gets through.
+fn acknowledge(passage: Passage, far: &mut End, road: &mut Road<'_>) {
+    if let Passage::Sent { arrival } = passage {
+        far.pipe.acknowledge(arrival, road.place.across(), road.queue);
+    }
+}
+
+/// Returns the message filter that matches a packet; `None` for client traffic.
+fn filter(packet: &Packet) -> Option<Filter> {
+    match packet {
+        Packet::Bus(message) => Some(Filter::Bus(message.kind())),
+        Packet::Replication(_) => Some(Filter::Replication),
+        Packet::Client(_) => None,
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,183 @@
+//! Checkpoints: saved states from which a run can be replayed.
+//!
+//! Any time in a long run must be reachable within one frame, with bounded memory. So the world is
+//! cloned about once a simulated second, and the times in between are replayed. When the budget is
+//! exceeded, every second checkpoint in the older half is dropped, so that recent times stay quick
+//! to reach and old ones take a little longer. The first checkpoint stays, unless the script after
+//! it is discarded.
+//!
+//! A clone costs as much as a few hundred events, so none is taken while there is no input and
+//! little activity, which replays quickly. A world larger than the budget has only its first
+//! checkpoint.
+//!
+//! Clones share unchanged state, so the size of a checkpoint is what changed since the previous
+//! one: the node state that changes every second, the keys that clients can have touched, and each
+//! new large value. The estimate is an upper bound.
+
+use std::sync::Arc;
+
+use hashslot_base::{Span, Time};
+use hashslot_store::Keyspace;
+
+use super::replay::Moment;
+
+/// The simulated time between checkpoints.
+const INTERVAL: Span = Span::from_secs(1);
+/// Without input, a checkpoint is deferred until this many events have happened, or for at most
+/// `QUIET_MAX`.
+const QUIET_EVENTS: u64 = 1_000;
+const QUIET_MAX: Span = Span::from_secs(10);
+
+/// The maximum overhead of a key, excluding its value, across all trees that index it.
+const KEY_BYTES: u64 = 512;
+/// The maximum number of bytes of key trees that one script entry changes.
+const ENTRY_BYTES: u64 = 32 << 10;
+/// The bytes that a node stores per client.
+const CLIENT_BYTES: u64 = 1 << 10;
+/// The bytes that change per pair of nodes, including their connection.
+const PAIR_BYTES: u64 = 448;
+/// The remaining bytes per node.
+const NODE_BYTES: u64 = 16 << 10;
+
+/// The checkpoints of one branch, oldest first. Branches share those before the fork.
+#[derive(Clone, Debug)]
+pub struct Checkpoints {
+    list: Vec<Kept>,
+    /// The last time at which a checkpoint was considered.
+    looked_at: Time,
+    bytes_max: u64,
+    /// Whether one clone fits in the budget.
+    has_room: bool,
+    dropped: u64,
+}
+
+#[derive(Clone, Debug)]
+struct Kept {
+    at: Time,
+    moment: Arc<Moment>,
+    /// The cumulative size of the script at this checkpoint, in bytes.
+    script_bytes: u64,
+    /// The estimated size of the checkpoint, in bytes.
+    bytes: u64,
+}
+
+impl Checkpoints {
+    pub fn new(first: Moment, bytes_max: u64) -> Checkpoints {
+        let (at, bytes) = (first.world.now(), nodes_weight(&first));
+        let list = vec![Kept { at, moment: Arc::new(first), script_bytes: 0, bytes }];
+        Checkpoints { list, looked_at: at, bytes_max, has_room: bytes <= bytes_max, dropped: 0 }
+    }
+
+    /// The earliest time of the next checkpoint; `Time::MAX` if none fits in the budget.
+    pub fn due_at(&self) -> Time {
+        if self.has_room { self.looked_at + INTERVAL } else { Time::MAX }
+    }
+
+    /// Takes a checkpoint if one is due. `script_bytes` is the script's cumulative size.
+    pub fn keep(&mut self, moment: &Moment, script_bytes: u64) {
+        let now = moment.world.now();
+        if now < self.due_at() {
+            return;
+        }
+        self.looked_at = now;
+        let last = self.list.last().expect("the last checkpoint always stays");
+        let is_quiet = script_bytes == last.script_bytes
+            && moment.entries() == last.moment.entries()
+            && moment.world.event_count() < last.moment.world.event_count() + QUIET_EVENTS;
+        if !is_quiet || now >= last.at + QUIET_MAX {
+            self.keep_now(moment, script_bytes);
+        }
+    }
+
+    /// Takes a checkpoint unconditionally, thinning out older ones to fit the budget.
+    pub fn keep_now(&mut self, moment: &Moment, script_bytes: u64) {
+        let at = moment.world.now();
+        let bytes = self.list.last().map_or(0, |last| weight(moment, script_bytes, last));
+        self.list.push(Kept { at, moment: Arc::new(moment.clone()), script_bytes, bytes });
+        while self.bytes() > self.bytes_max && self.list.len() > 2 {
+            self.thin_out();
+        }
+    }
+
+    fn bytes(&self) -> u64 {
+        self.list.iter().map(|kept| kept.bytes).sum()
+    }
+
+    /// The time of the oldest checkpoint.
+    pub fn first_at(&self) -> Time {
+        self.list.first().map_or(Time::ZERO, |kept| kept.at)
+    }
+
+    pub fn newest(&self) -> &Moment {
+        &self.list.last().expect("the last checkpoint always stays").moment
+    }
+
+    /// Drops the checkpoints before this script index. The newest must not be among them.
+    pub fn forget_before(&mut self, place: usize) {
+        let before = self.list.len();
+        self.list.retain(|kept| kept.moment.entries() >= place);
+        self.dropped += (before - self.list.len()) as u64;
+    }
+
+    /// Returns the last checkpoint at or before `time`, or the first if there is none.
+    pub fn nearest(&self, time: Time) -> &Moment {
+        let after = self.list.partition_point(|kept| kept.at <= time);
+        &self.list[after.saturating_sub(1)].moment
+    }
+
+    /// Returns a copy without the checkpoints after `time`.
+    pub fn up_to(&self, time: Time) -> Checkpoints {
+        let kept = self.list.partition_point(|kept| kept.at <= time).max(1);
+        Checkpoints { list: self.list[..kept].to_vec(), looked_at: time, ..*self }
+    }
+
+    #[cfg(test)]
+    pub fn count(&self) -> usize {
+        self.list.len()
+    }
+
+    /// The number of checkpoints dropped to meet the budget.
+    pub fn dropped(&self) -> u64 {
+        self.dropped
+    }
+
+    /// Drops every second checkpoint of the older half; at least one if there are three.
+    fn thin_out(&mut self) {
+        let half = self.list.len().div_ceil(2);
+        let before = self.list.len();
+        let mut place = 0;
+        self.list.retain(|_| {
+            place += 1;
+            place > half || place % 2 == 1
+        });
+        self.dropped += (before - self.list.len()) as u64;
+    }
+}
+
+/// Returns an upper bound on the bytes that a checkpoint adds to the previous one.
+fn weight(moment: &Moment, script_bytes: u64, before: &Kept) -> u64 {
+    let world = &moment.world;
+    let keys: u64 = world.servers().map(|(_, _, server)| server.node.keyspace().len() as u64).sum();
+    let entries = moment.entries().saturating_sub(before.moment.entries()) as u64;
+    nodes_weight(moment)
+        + (keys * KEY_BYTES).min(entries * ENTRY_BYTES)
+        + large_values(moment, &before.moment)
+        + script_bytes.saturating_sub(before.script_bytes)
+        + world.outside_connections() as u64 * CLIENT_BYTES
+}
+
+/// Returns the bytes of the large values written since `before`.
+fn large_values(moment: &Moment, before: &Moment) -> u64 {
+    let none = Keyspace::new();
+    let new = |id, now: &Keyspace| {
+        let then = before.world.servers().find(|(known, ..)| *known == id);
+        now.large_bytes_since(then.map_or(&none, |(.., then)| then.node.keyspace()), ENTRY_BYTES)
+    };
+    moment.world.servers().map(|(id, _, server)| new(id, server.node.keyspace())).sum()
+}
+
+/// Estimates the bytes of all nodes' peer tables and slot maps.
+fn nodes_weight(moment: &Moment) -> u64 {
+    let nodes = moment.world.servers().count() as u64;
+    nodes * (nodes * PAIR_BYTES + NODE_BYTES)
+}

@@ -1,0 +1,136 @@
+//! The `<id PORT>` argument, which stands for a node's ID.
+//!
+//! Node IDs are random, so a line with a literal 40-digit ID is valid for one seed only.
+//! `<id 7000>`, between spaces, is a single argument that stands for the ID of node 7000 when the
+//! line is executed. [`Step::with_ids`] substitutes the IDs, for simulated and real clusters alike.
+//! In quotes it is literal text: `GET "<id 7000>"`.
+//!
+//! A saved run already has the IDs substituted, so it is parsed without this syntax
+//! ([`Line::parse_recorded`]): in runs of the first release, `<id 7000>` was two arguments.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use hashslot_base::{NodeId, TextError, Word, split_args, split_words};
+
+use super::{Port, Step};
+
+/// The arguments of a command, and the node ports of the `<id PORT>` arguments by index.
+pub type ArgsWithIds = (Vec<Bytes>, BTreeMap<usize, Port>);
+
+/// The prefix of an `<id PORT>` argument.
+const LEAD: &str = "<id";
+
+impl Step {
+    /// Replaces each `<id PORT>` argument with the node's ID. Fails with the port of a node that
+    /// has none.
+    pub fn with_ids(&self, id_of: impl Fn(Port) -> Option<NodeId>) -> Result<Cow<'_, Step>, Port> {
+        let Step::Command { client, args, ids } = self else { return Ok(Cow::Borrowed(self)) };
+        if ids.is_empty() {
+            return Ok(Cow::Borrowed(self));
+        }
+        let mut args = args.clone();
+        for (&index, &port) in ids.iter() {
+            let id = id_of(port).ok_or(port)?;
+            args[index] = id.to_string().into();
+        }
+        Ok(Cow::Owned(Step::command(client.clone(), args)))
+    }
+}
+
+/// Returns whether an argument must be quoted so that it is not parsed as the start of `<id PORT>`.
+pub(super) fn looks_like_id(arg: &[u8]) -> bool {
+    arg.ends_with(LEAD.as_bytes())
+}
+
+/// Formats the `<id PORT>` argument for a port.
+pub(super) fn spelled(port: Port) -> String {
+    format!("{LEAD} {port}>")
+}
+
+/// Splits a command line into arguments, recognising `<id PORT>`.
+pub(super) fn split(text: &str) -> Result<ArgsWithIds, TextError> {
+    if !text.contains(LEAD) {
+        return Ok((split_args(text)?, BTreeMap::default()));
+    }
+    let words = split_words(text)?;
+    let (mut args, mut ids) = (Vec::new(), BTreeMap::default());
+    let mut rest = words.iter();
+    while let Some(word) = rest.next() {
+        if !looks_like_id(&word.bytes) || is_quoted(text, word) {
+            args.push(word.bytes.clone());
+            continue;
+        }
+        let next = rest.next();
+        let port = next.and_then(|next| port_of(&next.bytes));
+        let port = port.filter(|_| word.bytes == LEAD).ok_or_else(|| not_an_id(word, next))?;
+        ids.insert(args.len(), port);
+        args.push(spelled(port).into());
+    }
+    Ok((args, ids))
+}
+
+fn port_of(word: &[u8]) -> Option<Port> {
+    Port::parse(std::str::from_utf8(word).ok()?.strip_suffix('>')?)
+}
+
+fn is_quoted(text: &str, word: &Word) -> bool {
+    text.chars().skip(word.column - 1).take(word.length).any(|c| c == '"' || c == '\'')
+}
+
+fn not_an_id(word: &Word, next: Option<&Word>) -> TextError {
+    let end = next.map_or(word.column + word.length, |next| next.column + next.length);
+    let help = "write `<id 7000>` between spaces for the id of 7000, and put plain text in quotes";
+    TextError::new(word.column, end - word.column, "this is not the id of a node", help)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::step::Line;
+
+    fn args(line: &str) -> Vec<Bytes> {
+        let id_of = |port: Port| match port.number() {
+            7000 => NodeId::parse("a".repeat(40).as_bytes()),
+            _ => None,
+        };
+        let step = Step::parse(line).unwrap();
+        match step.with_ids(id_of).unwrap().into_owned() {
+            Step::Command { args, ids, .. } if ids.is_empty() => args,
+            other => panic!("{other:?}"),
+        }
+    }
+
+    #[test]
+    fn the_id_of_a_node_is_an_argument() {
+        let id = "a".repeat(40);
+        assert_eq!(args("7001> CLUSTER REPLICATE <id 7000>"), ["CLUSTER", "REPLICATE", &id]);
+        assert_eq!(args("> ECHO <id  7000> x"), ["ECHO", &id, "x"]);
+        assert_eq!(args("> GET \"<id 7000>\""), ["GET", "<id 7000>"]);
+        assert_eq!(args("> GET '<id 7000>'"), ["GET", "<id 7000>"]);
+        assert_eq!(args("> GET \"<id\" 7000>"), ["GET", "<id", "7000>"]);
+        assert_eq!(Step::parse("> GET <id 7009>").unwrap().with_ids(|_| None), {
+            Err(Port::new(7009).unwrap())
+        });
+    }
+
+    #[test]
+    fn what_only_looks_like_an_id_is_a_mistake() {
+        for line in ["> GET <id", "> GET <id x>", "> GET a<id 7000>", "> GET <id 7000>b"] {
+            let error = Step::parse(line).unwrap_err();
+            assert!(error.help.contains("`<id 7000>` between spaces"), "{line}: {error}");
+            assert_eq!(error.column, 7, "{line}");
+        }
+    }
+
+    #[test]
+    fn a_recorded_line_has_no_ids_to_be_filled_in() {
+        let old = "7000> CLUSTER FORGET <id 7001>";
+        let Ok(Line::Step(step)) = Line::parse_recorded(old) else { panic!("it is a step") };
+        assert_eq!(step.recorded(), old);
+        assert_eq!(step.to_string(), "7000> CLUSTER FORGET \"<id\" 7001>");
+        assert_eq!(Line::parse(&step.to_string()), Ok(Line::Step(step.clone())));
+        assert_eq!(Line::parse_recorded(&step.to_string()), Ok(Line::Step(step)));
+    }
+}

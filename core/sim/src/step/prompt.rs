@@ -1,0 +1,191 @@
+//! Parsing of a line's prompt, which identifies the actor.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+use hashslot_base::{TextError, Typed, narrowed, split_args};
+
+use super::ids::{self, ArgsWithIds};
+use super::{Ask, ClientName, Line, Name, Port, Step, is_name_byte, pasted, verbs};
+
+/// A function that splits a command line into arguments.
+type Split = fn(&str) -> Result<ArgsWithIds, TextError>;
+
+impl Line {
+    /// Parses a line that starts with a prompt.
+    pub fn parse(text: &str) -> Result<Line, TextError> {
+        Line::parse_with(text, ids::split)
+    }
+
+    /// Parses a line of a saved run. IDs are already substituted, and `<id 7000>` is two arguments,
+    /// as in the first release.
+    pub fn parse_recorded(text: &str) -> Result<Line, TextError> {
+        Line::parse_with(text, |text| Ok((split_args(text)?, BTreeMap::default())))
+    }
+
+    fn parse_with(text: &str, split: Split) -> Result<Line, TextError> {
+        let text = &*with_ascii_prompt(text);
+        let call = pasted::redis_cli(text);
+        let (client, rest) = speaker(text).map_err(|error| call.clone().unwrap_or(error))?;
+        match (client, call) {
+            (None, Some(error)) => Err(error),
+            (None, None) => read_rest(text, rest, Typed::Verb, parse_verb),
+            (Some(client), _) => {
+                read_rest(text, rest, Typed::Call, |call| parse_command(client, call, split))
+            }
+        }
+    }
+
+    /// Parses a line whose `$ ` may be omitted, as after `counter:` or in the interactive shell.
+    pub fn parse_bare(text: &str) -> Result<Line, TextError> {
+        if Line::has_prompt(text) {
+            return Line::parse(text);
+        }
+        match Line::call_of_redis_cli(text).or_else(|| pasted::colours(text)) {
+            Some(error) => Err(error),
+            None => read_rest(text, 0, Typed::Verb, parse_verb),
+        }
+    }
+
+    /// Returns whether the line has a `redis-cli` prompt, as in `127.0.0.1:7000> GET k`.
+    pub fn is_of_redis_cli(text: &str) -> bool {
+        prompt_end(text).is_none() && pasted::prompt(text).is_some()
+    }
+
+    /// Returns an error if the line is a shell invocation of `redis-cli`; its help shows the
+    /// equivalent step.
+    pub fn call_of_redis_cli(text: &str) -> Option<TextError> {
+        pasted::redis_cli(text)
+    }
+
+    /// Returns whether a transcript line starts with a prompt, and so is input rather than output.
+    pub fn has_prompt(text: &str) -> bool {
+        let text = &*with_ascii_prompt(text);
+        prompt_end(text).is_some() || pasted::prompt(text).is_some()
+    }
+}
+
+impl Step {
+    /// Parses a line as a step; a query is an error.
+    pub fn parse(text: &str) -> Result<Step, TextError> {
+        only_step(Line::parse(text)?, text)
+    }
+
+    /// Parses a step of a saved run: see [`Line::parse_recorded`].
+    pub fn parse_recorded(text: &str) -> Result<Step, TextError> {
+        only_step(Line::parse_recorded(text)?, text)
+    }
+}
+
+fn only_step(line: Line, text: &str) -> Result<Step, TextError> {
+    match line {
+        Line::Step(step) => Ok(step),
+        Line::Ask(_) => Err(TextError::new(
+            1,
+            text.chars().count(),
+            "this asks, but does nothing",
+            "a step is expected here, as in `$ run 1s` or `7000> GET k`",
+        )),
+    }
+}
+
+impl Ask {
+    /// Parses a line as a query; a step is an error.
+    pub fn parse(text: &str) -> Result<Ask, TextError> {
+        match Line::parse(text)? {
+            Line::Ask(ask) => Ok(ask),
+            Line::Step(_) => {
+                let help = "a question is expected here, as in `$ events` or `$ why 7004`";
+                Err(TextError::new(1, text.chars().count(), "this is a step", help))
+            }
+        }
+    }
+}
+
+/// Strips invisible characters before the prompt, and converts a full-width `7000＞` or `＄` to
+/// ASCII.
+fn with_ascii_prompt(text: &str) -> Cow<'_, str> {
+    let text = Typed::visible(text);
+    let (word, rest) = text.split_at(text.find(char::is_whitespace).unwrap_or(text.len()));
+    match (!word.is_ascii()).then(|| narrowed(word)) {
+        Some(prompt) if prompt_end(&prompt).is_some() => Cow::Owned(prompt + rest),
+        _ => Cow::Borrowed(text),
+    }
+}
+
+/// Parses the text after `$`. Full-width characters are converted to ASCII only if parsing fails,
+/// since a value may contain them.
+fn parse_verb(text: &str) -> Result<Line, TextError> {
+    verbs::parse(text).or_else(|_| verbs::parse(&narrowed(text)))
+}
+
+/// Parses the prompt. Returns the client (`None` for `$`) and the byte offset of the rest.
+fn speaker(text: &str) -> Result<(Option<ClientName>, usize), TextError> {
+    let (speaker, end) = match (prompt_end(text), pasted::prompt(text)) {
+        (Some(end), _) => (text[..end].strip_suffix('>'), end),
+        (None, Some((port, end))) => (Some(port), end),
+        (None, None) => {
+            let help = "write `7000> COMMAND`, `> COMMAND` or `$ VERB`";
+            let missing = || TextError::new(1, 0, "a step begins with a prompt", help);
+            return Err(pasted::colours(text).unwrap_or_else(missing));
+        }
+    };
+    let Some(speaker) = speaker else { return Ok((None, end)) };
+    let client = ClientName::parse(speaker).ok_or_else(|| {
+        let message = format!("`{speaker}` is neither a node nor a client");
+        let help = "write a node's port, as in `7000> GET k`, or a name that begins with a letter";
+        TextError::new(1, speaker.chars().count(), message, help)
+    })?;
+    Ok((Some(client), end))
+}
+
+/// Returns the byte offset after `$` or `NAME>`, if whitespace or the end follows.
+fn prompt_end(text: &str) -> Option<usize> {
+    let bytes = text.as_bytes();
+    let end = match bytes.first()? {
+        b'$' | b'>' => 1,
+        first if !first.is_ascii_alphanumeric() => return None,
+        _ => bytes.iter().position(|&byte| !is_name_byte(byte))? + 1,
+    };
+    let is_prompt = matches!(bytes[end - 1], b'$' | b'>');
+    (is_prompt && pasted::is_apart(&text[end..])).then_some(end)
+}
+
+impl ClientName {
+    /// Parses the text before the `>` of a prompt.
+    pub fn parse(text: &str) -> Option<ClientName> {
+        match text {
+            "" | "cli" => Some(ClientName::Cli),
+            _ => match Port::parse(text) {
+                Some(port) => Some(ClientName::Node(port)),
+                None => Name::parse(text).map(ClientName::Named),
+            },
+        }
+    }
+}
+
+fn parse_command(client: ClientName, text: &str, split: Split) -> Result<Line, TextError> {
+    let (args, ids) = split(text)?;
+    if args.is_empty() {
+        let message = "a command is missing after the prompt";
+        let help = "write a Redis command, as in `7000> GET k`";
+        return Err(TextError::new(2, 0, message, help));
+    }
+    Ok(Line::Step(Step::Command { client, args, ids }))
+}
+
+/// Normalises and parses the text after a prompt, mapping error columns back to the original line.
+fn read_rest(
+    text: &str,
+    from: usize,
+    typed: Typed,
+    read: impl FnOnce(&str) -> Result<Line, TextError>,
+) -> Result<Line, TextError> {
+    let (before, rest) = text.split_at(from);
+    read(&typed.line(rest)).map_err(|mut error| {
+        let end = typed.column(rest, error.column + error.length);
+        error.column = typed.column(rest, error.column);
+        error.length = end - error.column;
+        error.shifted(before.chars().count())
+    })
+}

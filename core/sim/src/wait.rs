@@ -1,0 +1,88 @@
+//! The waiting phase of a step.
+//!
+//! Most steps complete immediately. `run` waits for a time, `run until` for a condition, and a
+//! command for its reply. Waiting is separate from applying the step, so that the caller can
+//! suspend it (to take a checkpoint, show a state, or yield to the browser) and continue later.
+//! Slicing a run this way does not change it.
+
+use hashslot_base::{ActorId, EventId, Time};
+
+use crate::condition::Condition;
+use crate::event::EventKind;
+use crate::{Trace, World};
+
+/// A step that has been applied but may still be waiting.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Begun {
+    /// The event of the step.
+    pub event: EventId,
+    /// The condition that completes the step.
+    pub waits: Waits,
+}
+
+/// The condition that completes an applied step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Waits {
+    /// The step is already complete.
+    ForNothing,
+    /// Waits until the client has no pending commands, at most until `limit`.
+    ForReply { client: ActorId, limit: Time },
+    /// Waits until `limit`.
+    ForTime { limit: Time },
+    /// Waits until the condition holds, at most until `limit`.
+    ForCondition { condition: Condition, limit: Time },
+}
+
+/// The reason a wait returned.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Waited {
+    /// The step completed or reached its limit.
+    ToTheEnd,
+    /// The step is still waiting; the clock is at the requested stop time.
+    ToTheStop,
+}
+
+impl World {
+    /// Runs the simulation until the step completes, but not beyond `stop`.
+    pub fn wait(&mut self, begun: &Begun, stop: Time, trace: &mut Trace) -> Waited {
+        let limit = match begun.waits {
+            Waits::ForNothing => return Waited::ToTheEnd,
+            Waits::ForReply { limit, .. }
+            | Waits::ForTime { limit }
+            | Waits::ForCondition { limit, .. } => limit,
+        };
+        let until = limit.min(stop);
+        let waits_for_time = matches!(begun.waits, Waits::ForTime { .. });
+        while !self.is_there(&begun.waits) {
+            if waits_for_time || self.next_at().is_none_or(|next| next > until) {
+                self.run_until(until, trace);
+                if until < limit {
+                    return Waited::ToTheStop;
+                }
+                self.end_in_vain(begun, trace);
+                break;
+            }
+            self.step_once(trace);
+        }
+        Waited::ToTheEnd
+    }
+
+    fn is_there(&self, waits: &Waits) -> bool {
+        match waits {
+            Waits::ForNothing => true,
+            Waits::ForReply { client, .. } => !self.is_waiting(*client),
+            Waits::ForTime { .. } => false,
+            Waits::ForCondition { condition, .. } => self.holds(condition),
+        }
+    }
+
+    /// Handles a step reaching its limit. Only an unmet condition is reported, since a reply may
+    /// still arrive.
+    fn end_in_vain(&mut self, begun: &Begun, trace: &mut Trace) {
+        if let Waits::ForCondition { condition, .. } = &begun.waits {
+            let hint = format!("{condition} did not come true in time");
+            let kind = EventKind::Refused(hint.into_boxed_str());
+            self.happen((ActorId::WORLD, Some(begun.event)), kind, trace);
+        }
+    }
+}

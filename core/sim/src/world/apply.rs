@@ -1,0 +1,426 @@
+//! Applying steps (user actions) to the world.
+//!
+//! `apply` never fails. An invalid step is rejected with an event that carries a hint; a command
+//! that Redis rejects gets an error reply. Every step is an event, and is the cause of the events
+//! that it triggers.
+
+use std::borrow::Cow;
+use std::net::{Ipv4Addr, SocketAddrV4};
+use std::sync::Arc;
+
+use hashslot_base::{ActorId, Dice, EventId, Time};
+use hashslot_node::{BrokenRule, Durable, End, Found, Kind};
+
+use super::effects::By;
+use crate::actor::{Actor, Missed, Process, Server, User, Who};
+use crate::client::workload::{Plan, Workload};
+use crate::client::{Client, ClientInput};
+use crate::event::{EventKind, Life};
+use crate::network::paths::{Delay, Filter, HostState};
+use crate::scheduler::Due;
+use crate::step::{ClientKind, ClientName, Data, Draw, MessageKind, Party, Port, Step, Way};
+use crate::{Begun, Trace, Waits, World};
+
+/// The share of writes among the workload's commands, in percent.
+const WRITES_PERCENT: u32 = 50;
+
+/// The outcome of a step; `Err` holds the hint for a rejected one.
+type Verdict = Result<(), String>;
+
+impl World {
+    /// Applies a step and runs the simulation until the step completes. Returns the step's event.
+    pub fn apply(&mut self, step: &Step, trace: &mut Trace) -> EventId {
+        let begun = self.begin(step, trace);
+        self.wait(&begun, Time::MAX, trace);
+        begun.event
+    }
+
+    /// Applies a step without advancing time. Returns its event and what it still waits for.
+    pub fn begin(&mut self, step: &Step, trace: &mut Trace) -> Begun {
+        let resolved = self.with_ids(step);
+        let said = resolved.as_deref().unwrap_or(step);
+        self.digest.word(self.now().micros());
+        self.digest.bytes(said.recorded().as_bytes());
+        let kind = EventKind::Step(Box::new(said.clone()));
+        let cause = self.happen((ActorId::WORLD, None), kind, trace);
+        let followed = resolved.and_then(|step| self.follow(&step, cause, trace));
+        let waits = match followed {
+            Ok(()) => self.waits_for(step),
+            Err(hint) => {
+                let kind = EventKind::Refused(hint.into_boxed_str());
+                self.happen((ActorId::WORLD, Some(cause)), kind, trace);
+                Waits::ForNothing
+            }
+        };
+        self.drain_network(trace);
+        Begun { event: cause, waits }
+    }
+
+    /// Substitutes the current node IDs into a step. Fails with a hint if a node does not exist or
+    /// has no ID.
+    pub fn with_ids<'a>(&self, step: &'a Step) -> Result<Cow<'a, Step>, String> {
+        let id_of = |port| self.node(port).map(|node| node.id());
+        step.with_ids(id_of).map_err(|port| match self.there(port) {
+            Err(hint) => hint,
+            Ok(_) => format!("{} has no id: start it first", port.number()),
+        })
+    }
+
+    /// Returns the wait (duration, condition or reply) that completes an applied step.
+    fn waits_for(&self, step: &Step) -> Waits {
+        match step {
+            Step::Run(span) => Waits::ForTime { limit: self.now() + *span },
+            Step::RunUntil { condition, within } => {
+                Waits::ForCondition { condition: *condition, limit: self.now() + *within }
+            }
+            Step::Command { client, .. } => match self.client(client) {
+                Some((client, _)) => {
+                    Waits::ForReply { client, limit: self.now() + self.setup.patience }
+                }
+                None => Waits::ForNothing,
+            },
+            _ => Waits::ForNothing,
+        }
+    }
+
+    fn follow(&mut self, step: &Step, cause: EventId, trace: &mut Trace) -> Verdict {
+        match step {
+            Step::Command { client, args, .. } => {
+                let by = (self.client_named(client)?, Some(cause));
+                self.serve_user(by, ClientInput::Ask(args.as_slice().into()), None, trace);
+            }
+            Step::Client { name, kind, via } => {
+                self.add_client(ClientName::Named(name.clone()), *kind, *via)?;
+            }
+            Step::Kill(node) => {
+                let actor = self.alive(*node)?;
+                let killed = self.end_process((actor, Some(cause)), Life::Killed, trace);
+                self.network.kill(actor, killed, &mut self.queue);
+            }
+            Step::Crash(node) => self.crash(*node, cause, trace)?,
+            Step::Restart { node, data } => self.restart(*node, *data, cause, trace)?,
+            Step::Pause(node) => self.pause(*node, cause, trace)?,
+            Step::Resume(node) => self.resume(*node, cause, trace)?,
+            Step::Cut { from, to, way } => self.each_way(*from, *to, *way, World::cut)?,
+            Step::Heal(None) => {
+                for (from, to) in self.network.paths().troubled() {
+                    self.heal(from, to);
+                }
+            }
+            Step::Heal(Some((one, other))) => {
+                self.each_way(*one, *other, Way::BothWays, World::heal)?;
+            }
+            Step::Partition(groups) => self.partition(groups)?,
+            Step::Slow { from, to, way, latency, jitter } => {
+                let delay = Delay { latency: *latency, jitter: *jitter };
+                self.each_way(*from, *to, *way, |world, from, to| {
+                    world.network.paths_mut().slow(from, to, delay);
+                })?;
+            }
+            Step::Drop { kind, from, to, way } => {
+                let filter = filter(*kind);
+                self.each_way(*from, *to, *way, |world, from, to| world.drop(from, to, filter))?;
+            }
+            Step::Undrop => self.network.paths_mut().undrop(),
+            Step::Roll { node, what: Draw::ElectionDelay, value } => {
+                self.server_there(*node)?.node.force(hashslot_node::Draw::ElectionDelay, *value);
+            }
+            Step::Clock { node, offset } => self.server_there(*node)?.jump(offset.micros()),
+            Step::AddNode(port) => self.add_node(*port, cause, trace)?,
+            Step::Workload { rate_per_second, keys } => {
+                self.set_workload(*rate_per_second, *keys)?
+            }
+            Step::WorkloadOff => self.stop_workload()?,
+            Step::Config { node, name, value } => {
+                let value = String::from_utf8_lossy(value);
+                self.server_there(*node)?.node.configure(name.as_str(), &value)?;
+            }
+            Step::Run(_) | Step::RunUntil { .. } => {}
+        }
+        Ok(())
+    }
+
+    fn crash(&mut self, port: Port, cause: EventId, trace: &mut Trace) -> Verdict {
+        let actor = self.there(port)?;
+        if self.network.paths().is_down(actor) {
+            return Err(format!("{} has crashed already: restart it first", port.number()));
+        }
+        self.end_process((actor, Some(cause)), Life::Crashed, trace);
+        self.network.crash(actor, &mut self.queue);
+        Ok(())
+    }
+
+    fn restart(&mut self, port: Port, data: Data, cause: EventId, trace: &mut Trace) -> Verdict {
+        let actor = self.there(port)?;
+        let down = self.network.paths().is_down(actor);
+        let end = if down { End::Machine } else { End::Process };
+        let server = self.server_there(port)?;
+        if !matches!(server.process, Process::Ended) {
+            return Err(format!("{} has not ended: kill or crash it first", port.number()));
+        }
+        let found = || server.node.on_disk(end);
+        if server.node.is_alone() && matches!(data, Data::LostConfig | Data::TornConfig) {
+            return Err(format!("{} belongs to no cluster: it has no nodes.conf", port.number()));
+        }
+        let saved = (!server.node.is_alone()).then(|| server.node.durable().text());
+        let (durable, found) = match data {
+            Data::Keep => (saved, found()),
+            Data::Empty => (saved, Found::default()),
+            Data::LostConfig => (None, Found::default()),
+            Data::TornConfig => (saved.as_deref().map(torn), found()),
+        };
+        let Some(durable) = durable.map(|text| Durable::parse(&text)).transpose().ok() else {
+            self.happen((actor, Some(cause)), EventKind::Life(Life::Failed), trace);
+            return Ok(());
+        };
+        let config = server.node.config_file().clone();
+        let times = (server.incarnation + 1, server.clock_offset());
+        let server = self.new_server(port, times, config, (durable.map(Arc::new), found));
+        self.watch_end(actor);
+        self.replace_server(actor, server);
+        self.network.boot(actor, &mut self.queue);
+        self.start((actor, Some(cause)), trace);
+        Ok(())
+    }
+
+    fn pause(&mut self, port: Port, cause: EventId, trace: &mut Trace) -> Verdict {
+        let actor = self.alive(port)?;
+        let number = port.number();
+        let server = self.server_there(port)?;
+        match server.process {
+            Process::Running => {}
+            Process::Busy(_) => {
+                return Err(format!("{number} is busy with a call: wait until that is done"));
+            }
+            Process::Paused { .. } | Process::Ended => {
+                return Err(format!("{number} is paused already: resume it first"));
+            }
+        }
+        server.process = Process::Paused { missed: Missed::default() };
+        self.happen((actor, Some(cause)), EventKind::Life(Life::Paused), trace);
+        Ok(())
+    }
+
+    /// Resumes a paused process, which then handles its deferred inputs.
+    fn resume(&mut self, port: Port, cause: EventId, trace: &mut Trace) -> Verdict {
+        let actor = self.alive(port)?;
+        let hint = || format!("{} is not paused: there is nothing to resume", port.number());
+        let server = self.server_mut(actor).ok_or_else(hint)?;
+        let Process::Paused { missed } = &mut server.process else { return Err(hint()) };
+        let missed = std::mem::take(missed);
+        server.process = Process::Running;
+        let resumed = self.happen((actor, Some(cause)), EventKind::Life(Life::Resumed), trace);
+        self.catch_up((actor, Some(resumed)), missed, trace);
+        Ok(())
+    }
+
+    pub(super) fn end_process(&mut self, by: By, how: Life, trace: &mut Trace) -> EventId {
+        if let Some(server) = self.server_mut(by.0) {
+            server.process = Process::Ended;
+        }
+        self.happen(by, EventKind::Life(how), trace)
+    }
+
+    fn cut(&mut self, from: ActorId, to: ActorId) {
+        if self.setup.profile.breaks(BrokenRule::CutsDatagrams) {
+            let kinds = Kind::ALL.into_iter().map(Filter::Bus);
+            return kinds.chain([Filter::Replication]).for_each(|what| self.drop(from, to, what));
+        }
+        self.network.cut(from, to, &mut self.queue);
+    }
+
+    fn heal(&mut self, from: ActorId, to: ActorId) {
+        self.network.heal(from, to, &mut self.queue);
+    }
+
+    fn drop(&mut self, from: ActorId, to: ActorId, what: Filter) {
+        self.network.paths_mut().drop(from, to, what);
+    }
+
+    fn partition(&mut self, groups: &[Vec<Port>]) -> Verdict {
+        let mut group_of = vec![groups.len(); self.actors.len()];
+        for (number, group) in groups.iter().enumerate() {
+            for port in group {
+                group_of[usize::from(self.there(*port)?.0)] = number;
+            }
+        }
+        let servers: Vec<ActorId> = self.servers().map(|(id, _, _)| id).collect();
+        for &from in &servers {
+            for &to in &servers {
+                if group_of[usize::from(from.0)] != group_of[usize::from(to.0)] {
+                    self.cut(from, to);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Calls `act` for the path `from` to `to`, and also for the reverse path with `Way::BothWays`.
+    fn each_way(
+        &mut self,
+        from: impl Into<Party>,
+        to: impl Into<Party>,
+        way: Way,
+        mut act: impl FnMut(&mut World, ActorId, ActorId),
+    ) -> Verdict {
+        let (from, to) = (self.party(from.into())?, self.party(to.into())?);
+        if from == to {
+            return Err("a node has no path to itself: name two nodes".to_owned());
+        }
+        act(self, from, to);
+        if way == Way::BothWays {
+            act(self, to, from);
+        }
+        Ok(())
+    }
+
+    fn add_node(&mut self, port: Port, cause: EventId, trace: &mut Trace) -> Verdict {
+        if self.find(port).is_some() {
+            let free = self.servers().map(|(_, port, _)| port.number()).max().unwrap_or(6999) + 1;
+            return Err(format!("{} exists already: {free} is free", port.number()));
+        }
+        self.add_server(port, Some(cause), trace);
+        Ok(())
+    }
+
+    pub(crate) fn is_waiting(&self, actor: ActorId) -> bool {
+        match self.user(actor).map(|user| &user.who) {
+            Some(Who::Client(client)) => client.unanswered() > 0,
+            Some(Who::Workload(_) | Who::Outside) | None => false,
+        }
+    }
+
+    /// Returns the client with this name. The CLI client and the per-node clients are created on
+    /// first use.
+    fn client_named(&mut self, name: &ClientName) -> Result<ActorId, String> {
+        if let Some((actor, _)) = self.client(name) {
+            return Ok(actor);
+        }
+        match name {
+            ClientName::Cli => {
+                let lowest = self.servers().map(|(_, port, _)| port).min();
+                let via = lowest.ok_or("there is no node to talk to: add one first")?;
+                self.add_client(name.clone(), ClientKind::Follow, via)
+            }
+            ClientName::Node(port) => self.add_client(name.clone(), ClientKind::Plain, *port),
+            ClientName::Named(client) => {
+                let client = client.as_str();
+                Err(format!("there is no client {client}: `$ client {client} plain via 7000`"))
+            }
+        }
+    }
+
+    fn add_client(
+        &mut self,
+        name: ClientName,
+        kind: ClientKind,
+        via: Port,
+    ) -> Result<ActorId, String> {
+        self.there(via)?;
+        let host = match &name {
+            ClientName::Cli => "cli".to_owned(),
+            ClientName::Node(port) => format!("client of {}", port.number()),
+            ClientName::Named(name) => name.as_str().to_owned(),
+        };
+        if self.client(&name).is_some() {
+            return Err(format!("there is a client {host} already: give this one another name"));
+        }
+        let via = SocketAddrV4::new(Ipv4Addr::LOCALHOST, via.number());
+        let client = Client::new(kind, via).with_patience(self.setup.patience);
+        let actor = self.add_user(&host, Who::Client(client));
+        self.clients.push((name, actor));
+        Ok(actor)
+    }
+
+    pub(crate) fn add_user(&mut self, name: &str, who: Who) -> ActorId {
+        let actor = self.network.add_host(Arc::from(name), None);
+        self.actors.push(Arc::new(Actor::User(Box::new(User::new(who)))));
+        self.counts.push(0);
+        actor
+    }
+
+    fn set_workload(&mut self, rate_per_second: u32, keys: u32) -> Verdict {
+        if self.setup.sentinels > 0 {
+            return Err("a workload needs a cluster: send commands yourself".to_owned());
+        }
+        if self.actors.is_empty() {
+            return Err("there is no node to talk to: add one first".to_owned());
+        }
+        let now = self.now();
+        let plan = Plan { rate_per_second, keys, writes_percent: WRITES_PERCENT };
+        let known = self.workload.and_then(|actor| self.user_mut(actor));
+        if let Some(User { who: Who::Workload(workload), .. }) = known {
+            workload.change(plan, now);
+        } else {
+            let ports = self.servers().map(|(_, port, _)| port.number());
+            let via: Vec<_> =
+                ports.map(|port| SocketAddrV4::new(Ipv4Addr::LOCALHOST, port)).collect();
+            let dice = Dice::new(self.setup.seed, "workload", 0);
+            let workload = Workload::new(plan, &via, dice, now);
+            self.workload = Some(self.add_user("workload", Who::Workload(workload)));
+        }
+        if let Some(actor) = self.workload {
+            self.queue.push(now, Due::Wake { actor });
+        }
+        Ok(())
+    }
+
+    fn stop_workload(&mut self) -> Verdict {
+        match self.workload.and_then(|actor| self.user_mut(actor)) {
+            Some(User { who: Who::Workload(workload), .. }) => {
+                workload.stop();
+                Ok(())
+            }
+            Some(_) | None => Err("there is no workload to stop".to_owned()),
+        }
+    }
+
+    /// Returns the actor of the node at `port`, running or not, or a hint if there is no such node.
+    pub fn there(&self, port: Port) -> Result<ActorId, String> {
+        self.find(port).ok_or_else(|| {
+            let known: Vec<_> = self.servers().map(|(_, p, _)| p.number().to_string()).collect();
+            format!("there is no node {}: the nodes are {}", port.number(), known.join(", "))
+        })
+    }
+
+    fn server_there(&mut self, port: Port) -> Result<&mut Server, String> {
+        let actor = self.there(port)?;
+        self.server_mut(actor).ok_or_else(|| format!("{} is not a server", port.number()))
+    }
+
+    /// Returns the actor of the node at `port`, or a hint if it has no process. A paused process
+    /// counts.
+    fn alive(&self, port: Port) -> Result<ActorId, String> {
+        let actor = self.there(port)?;
+        match self.network.paths().host(actor).state {
+            HostState::Up => Ok(actor),
+            HostState::NoProcess | HostState::Down => {
+                Err(format!("{} is not running: restart it first", port.number()))
+            }
+        }
+    }
+}
+
+/// Returns the network filter that drops messages of this kind.
+fn filter(kind: MessageKind) -> Filter {
+    match kind {
+        MessageKind::Ping => Filter::Bus(Kind::Ping),
+        MessageKind::Pong => Filter::Bus(Kind::Pong),
+        MessageKind::Meet => Filter::Bus(Kind::Meet),
+        MessageKind::Fail => Filter::Bus(Kind::Fail),
+        MessageKind::Update => Filter::Bus(Kind::Update),
+        MessageKind::AuthReq => Filter::Bus(Kind::AuthRequest),
+        MessageKind::AuthAck => Filter::Bus(Kind::AuthAck),
+        MessageKind::MfStart => Filter::Bus(Kind::MfStart),
+        MessageKind::Publish => Filter::Bus(Kind::Publish),
+        MessageKind::PublishShard => Filter::Bus(Kind::PublishShard),
+        MessageKind::Replication => Filter::Replication,
+    }
+}
+
+/// Truncates a nodes.conf in the middle of its last node line, as an interrupted write would.
+fn torn(text: &str) -> String {
+    let last_node = text.lines().rev().nth(1).unwrap_or(text);
+    let keep = text.len() - text.lines().last().map_or(0, |line| line.len() + 1) - last_node.len();
+    text[..keep + last_node.len() / 4].to_owned()
+}

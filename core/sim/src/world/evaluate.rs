@@ -1,0 +1,109 @@
+//! Evaluation of conditions against the simulated world.
+//!
+//! A condition is evaluated on the view of the node that it names, as ROLE, CLUSTER NODES, CLUSTER
+//! INFO and CLUSTER SLOTS would report it. A node that is not running has no view.
+
+use hashslot_base::NodeId;
+use hashslot_node::{Belief, Health, Node, Opinion, Role};
+
+use crate::World;
+use crate::bootstrap::sentinels::are_settled;
+use crate::condition::{Condition, Opinion as Claim};
+use crate::step::Port;
+
+impl World {
+    /// Returns whether the condition holds now; false if it names a node that does not exist.
+    pub fn holds(&self, condition: &Condition) -> bool {
+        self.judge(condition).unwrap_or(false)
+    }
+
+    fn judge(&self, condition: &Condition) -> Option<bool> {
+        Some(match *condition {
+            Condition::IsMaster(node) => self.running(node)?.is_master(),
+            Condition::IsReplica { node, of: None } => {
+                matches!(self.running(node)?.role(), Role::Replica { .. })
+            }
+            Condition::IsReplica { node, of: Some(of) } => {
+                self.running(node)?.master() == Some(self.id_of(of)?)
+            }
+            Condition::Knows { by, of } => {
+                self.belief(by, of).is_some_and(|belief| belief.opinion != Opinion::Handshake)
+            }
+            Condition::Sees { by, of, what } => sees(&self.belief(by, of)?, what),
+            Condition::SeesOwner { by, owner, slot } => {
+                self.running(by)?.owner_of(slot) == Some(self.id_of(owner)?)
+            }
+            Condition::NoOtherOwner { owner, slot } => {
+                let others = self.servers().filter(|&(_, port, _)| port != owner);
+                let mut others = others.filter(|(_, _, server)| server.is_running());
+                !others.any(|(_, _, server)| server.node.owner_of(slot) == Some(server.node.id()))
+            }
+            Condition::ClusterOk(node) => self.running(node)?.health() == Health::Ok,
+            Condition::ClusterFail(node) => self.running(node)?.health() == Health::Fail,
+            Condition::Linked { replica, master } => {
+                let node = self.running(replica)?;
+                node.master() == Some(self.id_of(master)?) && node.replication().is_connected()
+            }
+            Condition::Settled => self.is_settled(),
+        })
+    }
+
+    fn running(&self, port: Port) -> Option<&Node> {
+        let server = self.server(self.find(port)?)?;
+        server.is_running().then_some(&server.node)
+    }
+
+    fn id_of(&self, port: Port) -> Option<NodeId> {
+        Some(self.node(port)?.known_as())
+    }
+
+    fn belief(&self, by: Port, of: Port) -> Option<Belief<'_>> {
+        self.running(by)?.belief_about(self.id_of(of)?)
+    }
+
+    /// Returns whether all running nodes agree on roles, replication topology, slot ownership and
+    /// FAIL flags.
+    fn is_settled(&self) -> bool {
+        let mut views = self.servers().filter(|(_, _, server)| server.is_running());
+        if self.setup.sentinels > 0 {
+            let is_sentinel = |port: &Port| self.setup.sentinel_ports().contains(&port.number());
+            let (sentinels, servers): (Vec<_>, Vec<_>) =
+                views.map(|(_, port, _)| port).partition(is_sentinel);
+            return !sentinels.is_empty()
+                && are_settled(&sentinels, &servers, |it| self.holds(&it));
+        }
+        let Some((_, _, first)) = views.next() else { return false };
+        let first = view(&first.node);
+        views.all(|(_, _, server)| is_same(&first, &view(&server.node)))
+    }
+}
+
+fn sees(belief: &Belief<'_>, what: Claim) -> bool {
+    match what {
+        Claim::Ok => belief.opinion == Opinion::Ok,
+        Claim::Pfail => belief.opinion == Opinion::Pfail,
+        Claim::Fail => belief.opinion == Opinion::Fail,
+        Claim::Sdown => matches!(belief.opinion, Opinion::Sdown | Opinion::Odown),
+        Claim::Odown => belief.opinion == Opinion::Odown,
+        Claim::Master => belief.role == Role::Master,
+        Claim::Replica => matches!(belief.role, Role::Replica { .. }),
+    }
+}
+
+/// Returns a node's view of all known nodes, sorted by node ID.
+fn view(node: &Node) -> Vec<Belief<'_>> {
+    let mut beliefs: Vec<_> = node.beliefs().collect();
+    beliefs.sort_unstable_by_key(|belief| belief.id);
+    beliefs
+}
+
+fn is_same(one: &[Belief<'_>], other: &[Belief<'_>]) -> bool {
+    let failed = |belief: &Belief<'_>| belief.opinion == Opinion::Fail;
+    one.len() == other.len()
+        && one.iter().zip(other).all(|(one, other)| {
+            one.id == other.id
+                && one.role == other.role
+                && failed(one) == failed(other)
+                && one.slots.same(other.slots)
+        })
+}

@@ -1,0 +1,1 @@
+//! The former names in [`crate::lesson`].

@@ -1,0 +1,163 @@
+//! The execution context of a data command: its inputs besides the keyspace, and its side effects.
+
+use bytes::Bytes;
+use hashslot_base::{Dice, Time};
+
+use crate::keyspace::Expiry;
+use crate::keyspace::access::Uses;
+use crate::outcome::{Outcome, delete};
+use crate::{Args, Classes, Dialect, Group, KeyEvent, Sizes};
+
+/// The replication role in which a command runs, which decides how expired keys are treated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Role {
+    /// Deletes expired keys and propagates their DEL.
+    Master,
+    /// Reads expired keys as missing, and keeps them.
+    Replica,
+    /// A replica applying its master's replication stream: no key counts as expired.
+    Applying,
+}
+
+/// The keys that a command may read under its user's ACL.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Sight {
+    /// Any key.
+    AllKeys,
+    /// Only the keys among its arguments, because the user lacks read access to all keys.
+    NamedKeys,
+}
+
+/// The default number of databases.
+pub const DATABASES: i64 = 16;
+
+/// The execution context of a data command: its inputs besides the keyspace, and the side effects
+/// it collects.
+#[derive(Clone, Debug)]
+pub struct Context {
+    /// The current Unix time on the server's clock.
+    pub now: Time,
+    /// The replication role in which the command runs.
+    pub role: Role,
+    /// The configured number of databases; only database 0 ever holds keys.
+    pub databases: i64,
+    /// The keys that the command may read.
+    pub sight: Sight,
+    dialect: &'static Dialect,
+    /// The encoding thresholds and size limits.
+    pub sizes: Sizes,
+    /// The kind of access tracking: LRU or LFU.
+    pub uses: Uses,
+    /// Whether small integers are shared objects.
+    pub integers: Integers,
+    /// The RNG for commands that choose at random.
+    pub dice: Dice,
+    /// The keyspace event classes to record in `events`.
+    pub listened: Classes,
+    /// The keyspace events emitted so far, limited to the classes in `listened`.
+    pub events: Vec<KeyEvent>,
+    /// The ready key that unblocked the client, when a blocked command is retried; see [`Waits`].
+    pub woken_by: Option<Bytes>,
+    /// Keys signalled as ready (they gained data or were deleted), each with the group of blocked
+    /// commands to retry; see [`Waits`].
+    pub ready: Vec<(Group, Bytes)>,
+    /// Keys that this command found expired and deleted.
+    pub(super) expired: Vec<Bytes>,
+    /// The commands to propagate for expired hash fields, each with its key.
+    pub(super) expired_fields: Vec<(Args, Bytes)>,
+    /// Keys deleted with their last element whose `del` event is still pending.
+    pub(super) emptied: Vec<Bytes>,
+    /// The key lookup counters of this command.
+    pub seen: Seen,
+}
+
+/// Whether keys that hold the same small integer share one object.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Integers {
+    /// Small integers are shared objects.
+    Shared,
+    /// Each key has its own object, which tracks its own accesses.
+    Own,
+}
+
+/// Key lookup counters: hits, misses and lazily expired keys.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Seen {
+    /// Lookups that found the key.
+    pub hits: u64,
+    /// Lookups that did not find the key.
+    pub misses: u64,
+    /// Keys deleted because a lookup found them expired.
+    pub expired: u64,
+}
+
+impl Context {
+    /// Creates a context with the defaults of Redis 7.0.
+    pub fn new(now: Time, role: Role) -> Context {
+        Context {
+            now,
+            role,
+            databases: DATABASES,
+            sight: Sight::AllKeys,
+            dialect: &Dialect::REDIS_7_0,
+            sizes: Sizes::USUAL,
+            uses: Uses::Last,
+            integers: Integers::Shared,
+            dice: Dice::of(0),
+            listened: Classes::NONE,
+            events: Vec::new(),
+            woken_by: None,
+            ready: Vec::new(),
+            expired: Vec::new(),
+            expired_fields: Vec::new(),
+            emptied: Vec::new(),
+            seen: Seen::default(),
+        }
+    }
+
+    /// Returns the context with the version-specific behaviour of `dialect`.
+    pub fn with_dialect(self, dialect: &'static Dialect) -> Context {
+        Context { dialect, ..self }
+    }
+
+    /// The version-specific behaviour of the server.
+    pub(super) fn dialect(&self) -> &'static Dialect {
+        self.dialect
+    }
+
+    pub(super) fn tell(&mut self, class: Classes, name: &'static str, key: &Bytes) {
+        if self.listened.any(class) {
+            self.events.push(KeyEvent { class, name, key: key.clone() });
+        }
+    }
+
+    /// The current Unix time in milliseconds.
+    pub(super) const fn now_ms(&self) -> i64 {
+        self.now.millis() as i64
+    }
+
+    /// Whether setting this expiry deletes the key immediately (`expire.c: checkAlreadyExpired`).
+    pub(super) fn is_due(&self, expiry: Expiry) -> bool {
+        match self.role {
+            Role::Master => expiry.millis() <= self.now_ms(),
+            Role::Replica | Role::Applying => false,
+        }
+    }
+
+    /// Prepends the deletions of expired keys and hash fields to what `outcome` propagates.
+    pub(super) fn precede_with_expired(&mut self, mut outcome: Outcome) -> Outcome {
+        if !self.expired_fields.is_empty() {
+            let (deletes, keys): (Vec<_>, Vec<_>) =
+                std::mem::take(&mut self.expired_fields).into_iter().unzip();
+            outcome.propagate.splice(0..0, deletes);
+            outcome.touched.splice(0..0, keys);
+        }
+        if !self.expired.is_empty() {
+            let expired = std::mem::take(&mut self.expired);
+            let deletes = expired.iter().map(delete);
+            outcome.propagate.splice(0..0, deletes);
+            outcome.touched.splice(0..0, expired);
+        }
+        outcome
+    }
+}

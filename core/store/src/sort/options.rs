@@ -1,0 +1,173 @@
+//! Option parsing and key extraction for SORT.
+//!
+//! The rule (Redis 7.0, `sort.c: sortCommandGeneric`, `db.c: sortGetKeys`): options may come in any
+//! order and be repeated; the last one wins. But once BY has had a pattern without `*`, sorting
+//! stays disabled. A cluster node rejects GET, and BY with a `*`, because the other keys may be on
+//! other nodes.
+
+use std::ops::Range;
+
+use bytes::Bytes;
+
+use super::pattern::star;
+use crate::dialect::SortedNumbers;
+use crate::number::integer_argument;
+use crate::{Context, Reply, Role, Sight};
+
+/// SORT, which accepts STORE, or SORT_RO.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Variant {
+    Writes,
+    OnlyReads,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Direction {
+    #[default]
+    Up,
+    Down,
+}
+
+/// How weights are compared: numerically, as strings (ALPHA), or not at all.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Compared {
+    #[default]
+    Numbers,
+    Texts,
+    NotAtAll,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Options<'a> {
+    pub direction: Direction,
+    pub compared: Compared,
+    pub by: Option<&'a Bytes>,
+    pub gets: Vec<&'a Bytes>,
+    pub store: Option<&'a Bytes>,
+    pub numbers: SortedNumbers,
+    offset: i64,
+    /// The LIMIT count; negative means no limit.
+    count: i64,
+}
+
+impl<'a> Options<'a> {
+    pub fn read(
+        mut words: &'a [Bytes],
+        context: &Context,
+        variant: Variant,
+    ) -> Result<Options<'a>, Reply> {
+        let mut options =
+            Options { count: -1, numbers: context.dialect().sorted_numbers, ..Options::default() };
+        let mut is_sorted = true;
+        while let [word, rest @ ..] = words {
+            words = rest;
+            match (word.to_ascii_uppercase().as_slice(), rest) {
+                (b"ASC", _) => options.direction = Direction::Up,
+                (b"DESC", _) => options.direction = Direction::Down,
+                (b"ALPHA", _) => options.compared = Compared::Texts,
+                (b"LIMIT", [offset, count, rest @ ..]) => {
+                    options.offset = integer_argument(offset)?;
+                    options.count = integer_argument(count)?;
+                    words = rest;
+                }
+                (b"STORE", [key, rest @ ..]) if variant == Variant::Writes => {
+                    options.store = Some(key);
+                    words = rest;
+                }
+                (b"BY", [pattern, rest @ ..]) => {
+                    match star(pattern) {
+                        Some(_) => check_place(context, "BY")?,
+                        None => is_sorted = false,
+                    }
+                    options.by = Some(pattern);
+                    words = rest;
+                }
+                (b"GET", [pattern, rest @ ..]) => {
+                    check_place(context, "GET")?;
+                    options.gets.push(pattern);
+                    words = rest;
+                }
+                _ => return Err(Reply::syntax_error()),
+            }
+        }
+        if !is_sorted {
+            options.compared = Compared::NotAtAll;
+        }
+        Ok(options)
+    }
+
+    /// Returns the index range that LIMIT selects from `len` elements.
+    pub fn places(&self, len: usize) -> Range<usize> {
+        let within = |number: i64| usize::try_from(number).unwrap_or(usize::MAX).min(len);
+        let begin = within(self.offset.max(0));
+        let count = if self.count < 0 { len } else { within(self.count) };
+        begin..(begin + count).min(len)
+    }
+}
+
+/// Rejects a pattern option in cluster mode, or if the user may not read all keys. A standalone
+/// server is recognized by its single database. The cluster check is skipped for commands from the
+/// master.
+fn check_place(context: &Context, option: &str) -> Result<(), Reply> {
+    let why = if context.databases != 1 && context.role != Role::Applying {
+        "in Cluster mode"
+    } else if context.sight == Sight::NamedKeys {
+        "due to insufficient ACL permissions"
+    } else {
+        return Ok(());
+    };
+    Err(Reply::error(format!("ERR {option} option of SORT denied {why}.")))
+}
+
+/// Returns the positions of the sorted key and of the last STORE destination. Other options'
+/// arguments are skipped, but the key after STORE is also examined as an option.
+pub(super) fn places_of_keys(args: &[Bytes]) -> Vec<usize> {
+    let (mut stored, mut at) = (None, 2);
+    while let Some(word) = args.get(at) {
+        at += match word.to_ascii_uppercase().as_slice() {
+            b"LIMIT" => 3,
+            b"GET" | b"BY" => 2,
+            b"STORE" if at + 1 < args.len() => {
+                stored = Some(at + 1);
+                1
+            }
+            _ => 1,
+        };
+    }
+    [1].into_iter().chain(stored).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use hashslot_base::split_bytes;
+
+    use super::*;
+    use crate::test_server::Server;
+
+    /// The expected positions come from COMMAND GETKEYS on a real server.
+    #[test]
+    fn the_key_that_is_stored_may_stand_anywhere() {
+        for (line, places) in [
+            ("sort a", &[1][..]),
+            ("sort a limit 1 2 store b store c", &[1, 8]),
+            ("sort a get store by store store b", &[1, 7]),
+            ("sort a store limit 1 store b", &[1, 3]),
+            ("sort a store", &[1]),
+            ("sort a store store", &[1, 3]),
+        ] {
+            assert_eq!(places_of_keys(&split_bytes(line.as_bytes()).unwrap()), places, "{line}");
+        }
+    }
+
+    #[test]
+    fn a_node_of_a_cluster_looks_at_no_other_keys() {
+        Server::master().replies(&[
+            ("SORT l BY w*", "(error) ERR BY option of SORT denied in Cluster mode."),
+            ("SORT l BY w", "(empty array)"),
+            ("SORT l GET #", "(error) ERR GET option of SORT denied in Cluster mode."),
+            ("SORT_RO l GET # FOO", "(error) ERR GET option of SORT denied in Cluster mode."),
+            ("SORT l FOO GET #", "(error) ERR syntax error"),
+        ]);
+        Server::new(Role::Applying).replies(&[("SORT l BY w* STORE d", "(integer) 0")]);
+    }
+}

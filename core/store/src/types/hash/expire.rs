@@ -1,0 +1,420 @@
+//! Hash field expiration: the HEXPIRE and HTTL families, HPERSIST, HGETEX, HGETDEL and HSETEX.
+//!
+//! The rule (Redis 8.0, `t_hash.c: hexpireGenericCommand, httlGenericCommand, hgetexCommand,
+//! hsetexCommand, hgetdelCommand`): FIELDS is followed by a count and that many fields. For each
+//! field, HEXPIRE replies 1 if the TTL was set, 0 if a condition failed, 2 if the time is in the
+//! past and the field was deleted, and -2 if the field is missing. Expiries are propagated as
+//! absolute times.
+//!
+//! Valkey 9 has the same commands with different errors. It allows repeated options, and TTLs as
+//! long as those of keys.
+
+use bytes::Bytes;
+
+use super::options::{Condition, Lifetime, read_options};
+use super::ttl::delete_fields;
+use super::{HASH, Hash};
+use crate::execute::{Call, Done};
+use crate::expire::{Conditions, TimeForm, in_seconds, left};
+use crate::number::integer_argument;
+use crate::types::string::{READ_FAST, WRITE_FAST, WRITE_GROW_FAST};
+use crate::{Args, Classes, Context, Expiry, KeyUse, Outcome, Reply, Row, Spec};
+
+/// The defaults for the specs of commands that set field TTLs.
+const SETS: Spec =
+    Spec { arity: -6, flags: WRITE_FAST, since: "7.4.0", uses: &[KeyUse::ADJUSTS], ..HASH };
+
+/// The defaults for the specs of commands that return field TTLs.
+const TELLS: Spec = Spec {
+    arity: -5,
+    flags: READ_FAST,
+    usage: "key FIELDS numfields field [field ...]",
+    since: "7.4.0",
+    uses: &[KeyUse::READS],
+    ..HASH
+};
+
+pub(crate) const ROWS: &[Row] = &[
+    Row {
+        spec: Spec {
+            name: "hexpire",
+            usage: "key seconds [NX|XX|GT|LT] FIELDS numfields field [field ...]",
+            summary: "Set the time to live of fields in seconds",
+            ..SETS
+        },
+        run: |call| set_times(call, TimeForm::InSeconds),
+    },
+    Row {
+        spec: Spec {
+            name: "hpexpire",
+            usage: "key milliseconds [NX|XX|GT|LT] FIELDS numfields field [field ...]",
+            summary: "Set the time to live of fields in milliseconds",
+            ..SETS
+        },
+        run: |call| set_times(call, TimeForm::InMillis),
+    },
+    Row {
+        spec: Spec {
+            name: "hexpireat",
+            usage: "key unix-time-seconds [NX|XX|GT|LT] FIELDS numfields field [field ...]",
+            summary: "Set the second in which fields expire",
+            ..SETS
+        },
+        run: |call| set_times(call, TimeForm::AtSeconds),
+    },
+    Row {
+        spec: Spec {
+            name: "hpexpireat",
+            usage: "key unix-time-milliseconds [NX|XX|GT|LT] FIELDS numfields field [field ...]",
+            summary: "Set the millisecond in which fields expire",
+            ..SETS
+        },
+        run: |call| set_times(call, TimeForm::AtMillis),
+    },
+    Row {
+        spec: Spec { name: "httl", summary: "The time to live of fields in seconds", ..TELLS },
+        run: |call| tell_times(call, |at, now_ms| in_seconds(left(at, now_ms))),
+    },
+    Row {
+        spec: Spec {
+            name: "hpttl",
+            summary: "The time to live of fields in milliseconds",
+            ..TELLS
+        },
+        run: |call| tell_times(call, left),
+    },
+    Row {
+        spec: Spec { name: "hexpiretime", summary: "The second in which fields expire", ..TELLS },
+        run: |call| tell_times(call, |at, _| in_seconds(at.millis())),
+    },
+    Row {
+        spec: Spec {
+            name: "hpexpiretime",
+            summary: "The millisecond in which fields expire",
+            ..TELLS
+        },
+        run: |call| tell_times(call, |at, _| at.millis()),
+    },
+    Row {
+        spec: Spec {
+            name: "hpersist",
+            arity: -5,
+            usage: "key FIELDS numfields field [field ...]",
+            summary: "Let fields live on without an end",
+            ..SETS
+        },
+        run: persist,
+    },
+    Row {
+        spec: Spec {
+            name: "hgetex",
+            arity: -5,
+            usage: "key [EX seconds|PX milliseconds|EXAT unix-time-seconds|\
+                    PXAT unix-time-milliseconds|PERSIST] FIELDS numfields field [field ...]",
+            summary: "Get the values of fields, and change their time to live",
+            since: "8.0.0",
+            uses: &[KeyUse::READS_AND_DATES],
+            ..SETS
+        },
+        run: get_and_date,
+    },
+    Row {
+        spec: Spec {
+            name: "hgetdel",
+            arity: -5,
+            usage: "key FIELDS numfields field [field ...]",
+            summary: "Get the values of fields, and delete them",
+            since: "8.0.0",
+            uses: &[KeyUse::TAKES],
+            ..SETS
+        },
+        run: get_and_delete,
+    },
+    Row {
+        spec: Spec {
+            name: "hsetex",
+            arity: -6,
+            flags: WRITE_GROW_FAST,
+            usage: "key [FNX|FXX] [EX seconds|PX milliseconds|EXAT unix-time-seconds|\
+                    PXAT unix-time-milliseconds|KEEPTTL] FIELDS numfields field value \
+                    [field value ...]",
+            summary: "Set fields with a time to live",
+            since: "8.0.0",
+            ..SETS
+        },
+        run: set_until,
+    },
+];
+
+const NO_FIELD: i64 = -2;
+const NO_TIME: i64 = -1;
+const NOT_ALLOWED: i64 = 0;
+const DONE: i64 = 1;
+const DELETED: i64 = 2;
+
+/// Parses `FIELDS numfields ...` and returns the arguments after the count, `each` per field.
+fn fields_of(words: &[Bytes], each: usize) -> Result<&[Bytes], Reply> {
+    let error = |text: &str| Reply::error(format!("ERR {text}"));
+    let [word, count, fields @ ..] = words else {
+        return Err(error("Mandatory argument FIELDS is missing or not at the right position"));
+    };
+    if !word.eq_ignore_ascii_case(b"FIELDS") {
+        return Err(error("Mandatory argument FIELDS is missing or not at the right position"));
+    }
+    let count = integer_argument(count).ok().and_then(|count| usize::try_from(count).ok());
+    let count = count.filter(|&count| count > 0);
+    let count = count.ok_or_else(|| error("Parameter `numFields` should be greater than 0"))?;
+    match count.checked_mul(each) == Some(fields.len()) {
+        true => Ok(fields),
+        false => Err(error("The `numfields` parameter must match the number of arguments")),
+    }
+}
+
+/// Parses a non-negative time argument into an absolute expiry.
+pub(super) fn moment(form: TimeForm, text: &[u8], call: &Call) -> Result<Expiry, Reply> {
+    let amount = integer_argument(text)?;
+    if amount < 0 {
+        return Err(Reply::error("ERR invalid expire time, must be >= 0"));
+    }
+    let has_limit = !call.context.dialect().field_options_repeat;
+    let is_near = |at: &Expiry| !has_limit || at.millis() <= EXPIRY_MAX_MS;
+    let at = form.expiry(amount, call.context).filter(is_near);
+    at.ok_or_else(|| TimeForm::invalid(call.spec.name))
+}
+
+/// The latest expiry that a field can have (`ebuckets.h: EB_EXPIRE_TIME_MAX`).
+const EXPIRY_MAX_MS: i64 = 0x0000_FFFF_FFFF_FFFE;
+
+/// Returns the number of arguments before FIELDS: at most one, unless options may repeat.
+fn options_len(words: &[Bytes], call: &Call) -> usize {
+    let found = words.iter().position(|word| word.eq_ignore_ascii_case(b"FIELDS"));
+    match found {
+        Some(place) if call.context.dialect().field_options_repeat => place,
+        _ => usize::from(words.first().is_some_and(|word| !word.eq_ignore_ascii_case(b"FIELDS"))),
+    }
+}
+
+/// Builds an array reply with one element per field.
+fn of_each<T>(fields: &[T], tell: impl FnMut(&T) -> Reply) -> Reply {
+    Reply::Array(fields.iter().map(tell).collect())
+}
+
+/// Checks whether the key holds a hash. WRONGTYPE is the outer error in Redis, and the inner one in
+/// Valkey, which reports it after all others.
+fn is_hash(call: &mut Call) -> Result<Result<bool, Reply>, Reply> {
+    let is_there = call.get::<Hash>(&call.args[1]).map(|hash| hash.is_some());
+    match call.context.dialect().field_options_repeat {
+        true => Ok(is_there),
+        false => is_there.map(Ok),
+    }
+}
+
+fn set_times(call: &mut Call, form: TimeForm) -> Done {
+    let args = call.args;
+    let (key, is_there) = (&args[1], is_hash(call)?);
+    let after = moment(form, &args[2], call)?;
+    let options = options_len(&args[3..], call);
+    let allowed = Conditions::parse(&args[3..3 + options])?;
+    let fields = fields_of(&args[3 + options..], 1)?;
+    if !is_there? {
+        return Ok(of_each(fields, |_| Reply::Integer(NO_FIELD)).into());
+    }
+    let is_due = is_due(call.context, after);
+    let mut dated = Vec::new();
+    let mut deleted = Vec::new();
+    let replies = call.change(key, |hash: &mut Hash| {
+        Ok(of_each(fields, |field| {
+            Reply::Integer(match hash.get(field) {
+                None => NO_FIELD,
+                Some(_) if !allowed.allow(hash.expiry(field), after) => NOT_ALLOWED,
+                Some(_) if is_due => {
+                    hash.remove(field);
+                    deleted.push(field.clone());
+                    DELETED
+                }
+                Some(_) => {
+                    hash.set_expiry(field, Some(after));
+                    dated.push(field.clone());
+                    DONE
+                }
+            })
+        }))
+    })?;
+    let reply = replies.expect("the hash was found a moment ago");
+    Ok(tell_change(call, reply, Change { dated, deleted }, Some(after)))
+}
+
+/// Whether setting the expiry `after` deletes a field immediately.
+fn is_due(context: &Context, after: Expiry) -> bool {
+    context.is_due(after)
+}
+
+/// The fields whose TTL a command changed, and those it deleted.
+struct Change {
+    dated: Vec<Bytes>,
+    deleted: Vec<Bytes>,
+}
+
+/// Emits the events for `change` and builds the outcome that propagates it. `at` is the new expiry,
+/// or `None` if the TTL was removed.
+fn tell_change(call: &mut Call, reply: Reply, change: Change, at: Option<Expiry>) -> Outcome {
+    let key = &call.args[1];
+    let mut propagate = Vec::new();
+    if !change.deleted.is_empty() {
+        call.notify(Classes::HASH, "hdel", key);
+        propagate.push(delete_fields(key, change.deleted));
+    }
+    if !change.dated.is_empty() {
+        call.notify(Classes::HASH, if at.is_some() { "hexpire" } else { "hpersist" }, key);
+        propagate.push(date_fields(key, change.dated, at));
+    }
+    if propagate.is_empty() {
+        return reply.into();
+    }
+    Outcome { propagate, touched: vec![key.clone()], ..reply.into() }
+}
+
+/// Builds the HPEXPIREAT, or for `None` the HPERSIST, to propagate.
+fn date_fields(key: &Bytes, fields: Vec<Bytes>, at: Option<Expiry>) -> Args {
+    let mut call = match at {
+        Some(at) => {
+            vec![Bytes::from_static(b"HPEXPIREAT"), key.clone(), at.millis().to_string().into()]
+        }
+        None => vec![Bytes::from_static(b"HPERSIST"), key.clone()],
+    };
+    call.extend([Bytes::from_static(b"FIELDS"), fields.len().to_string().into()]);
+    call.into_iter().chain(fields).collect()
+}
+
+fn tell_times(call: &mut Call, tell: fn(Expiry, i64) -> i64) -> Done {
+    let is_there = is_hash(call)?;
+    let fields = fields_of(&call.args[2..], 1)?;
+    is_there?;
+    let now_ms = call.context.now_ms();
+    let hash = call.get::<Hash>(&call.args[1])?;
+    let time_of = |field: &Bytes| match hash.filter(|hash| hash.get(field).is_some()) {
+        None => NO_FIELD,
+        Some(hash) => hash.expiry(field).map_or(NO_TIME, |at| tell(at, now_ms)),
+    };
+    Ok(of_each(fields, |field| Reply::Integer(time_of(field))).into())
+}
+
+fn persist(call: &mut Call) -> Done {
+    let key = &call.args[1];
+    let is_there = is_hash(call)?;
+    let fields = fields_of(&call.args[2..], 1)?;
+    if !is_there? {
+        return Ok(of_each(fields, |_| Reply::Integer(NO_FIELD)).into());
+    }
+    let mut dated = Vec::new();
+    let replies = call.change(key, |hash: &mut Hash| {
+        Ok(of_each(fields, |field| {
+            if hash.get(field).is_none() {
+                return Reply::Integer(NO_FIELD);
+            }
+            let had_time = hash.set_expiry(field, None).is_some();
+            dated.extend(had_time.then(|| field.clone()));
+            Reply::Integer(if had_time { DONE } else { NO_TIME })
+        }))
+    })?;
+    let reply = replies.expect("the hash was found a moment ago");
+    Ok(tell_change(call, reply, Change { dated, deleted: Vec::new() }, None))
+}
+
+fn get_and_date(call: &mut Call) -> Done {
+    let key = &call.args[1];
+    let is_there = is_hash(call)?;
+    let options = read_options(&call.args[2..], call)?;
+    let lifetime = options.lifetime;
+    if lifetime == Lifetime::Keep || [options.key, options.fields] != [Condition::Always; 2] {
+        return Err(Reply::syntax_error());
+    }
+    let fields = fields_of(&call.args[2 + options.len..], 1)?;
+    let is_there = is_there?;
+    let at = options.expiry(&call.args[2..], call)?;
+    if !is_there {
+        return Ok(of_each(fields, |_| Reply::Null).into());
+    }
+    let is_due = at.is_some_and(|at| is_due(call.context, at));
+    let (mut dated, mut deleted) = (Vec::new(), Vec::new());
+    let replies = call.change(key, |hash: &mut Hash| {
+        Ok(of_each(fields, |field| {
+            let Some(value) = hash.get(field).cloned() else { return Reply::Null };
+            if is_due {
+                hash.remove(field);
+                deleted.push(field.clone());
+            } else if lifetime != Lifetime::Unsaid {
+                let before = hash.set_expiry(field, at);
+                dated.extend((before != at).then(|| field.clone()));
+            }
+            Reply::Bulk(value)
+        }))
+    })?;
+    let reply = replies.expect("the hash was found a moment ago");
+    Ok(tell_change(call, reply, Change { dated, deleted }, at))
+}
+
+fn get_and_delete(call: &mut Call) -> Done {
+    let key = &call.args[1];
+    let is_there = is_hash(call)?;
+    let fields = fields_of(&call.args[2..], 1)?;
+    if !is_there? {
+        return Ok(of_each(fields, |_| Reply::Null).into());
+    }
+    let mut deleted = Vec::new();
+    let replies = call.change(key, |hash: &mut Hash| {
+        Ok(of_each(fields, |field| {
+            let value = hash.remove(field);
+            deleted.extend(value.is_some().then(|| field.clone()));
+            value.map_or(Reply::Null, Reply::Bulk)
+        }))
+    })?;
+    let reply = replies.expect("the hash was found a moment ago");
+    Ok(tell_change(call, reply, Change { dated: Vec::new(), deleted }, None))
+}
+
+fn set_until(call: &mut Call) -> Done {
+    let (key, words) = (&call.args[1], &call.args[2..]);
+    let options = read_options(words, call)?;
+    if options.lifetime == Lifetime::Persist {
+        return Err(Reply::syntax_error());
+    }
+    let pairs = fields_of(&words[options.len..], 2)?;
+    let at = options.expiry(words, call);
+    let hash = call.get::<Hash>(key)?;
+    let is_there = |field: &Bytes| hash.is_some_and(|hash| hash.get(field).is_some());
+    let fields_there = pairs.iter().step_by(2).map(is_there);
+    if !options.key.allows([hash.is_some()].into_iter()) {
+        return Ok(Reply::Integer(0).into());
+    }
+    let at = at?;
+    if !options.fields.allows(fields_there) {
+        return Ok(Reply::Integer(0).into());
+    }
+    let is_due = at.is_some_and(|at| is_due(call.context, at));
+    let sizes = call.context.sizes;
+    call.change_or_make(key, |hash: &mut Hash| {
+        for pair in pairs.chunks_exact(2) {
+            let kept = hash.expiry(&pair[0]).filter(|_| options.lifetime == Lifetime::Keep);
+            hash.set(&pair[0], pair[1].clone(), &sizes);
+            hash.set_expiry(&pair[0], at.or(kept));
+            if is_due {
+                hash.remove(&pair[0]);
+            }
+        }
+        Ok(())
+    })?;
+    call.notify(Classes::HASH, "hset", key);
+    let reply = Reply::Integer(1);
+    if is_due {
+        let deleted = pairs.iter().step_by(2).cloned().collect();
+        return Ok(tell_change(call, reply, Change { dated: Vec::new(), deleted }, None));
+    }
+    let mut told = call.args.to_vec();
+    if let (Some(at), Lifetime::Until(place)) = (at, options.lifetime) {
+        call.notify(Classes::HASH, "hexpire", key);
+        told[2 + place] = Bytes::from_static(b"PXAT");
+        told[3 + place] = at.millis().to_string().into();
+    }
+    Ok(Outcome::changed(reply, key, told))
+}

@@ -1,0 +1,117 @@
+//! HINCRBY and HINCRBYFLOAT.
+//!
+//! The rule (Redis 7.0, `t_hash.c: hincrbyCommand, hincrbyfloatCommand`): as for strings, the value
+//! must parse as a number, and a missing field counts as 0. HINCRBYFLOAT propagates the result, not
+//! the increment, because a replica might round differently.
+
+use bytes::Bytes;
+
+use super::{HASH, Hash};
+use crate::execute::{Call, Done};
+use crate::number::{integer_argument, parse_integer};
+use crate::types::string::WRITE_GROW_FAST;
+use crate::types::string::float::Spelled;
+use crate::{Classes, KeyUse, Outcome, Reply, Row, Spec};
+
+const COUNTER: Spec = Spec { arity: 4, flags: WRITE_GROW_FAST, uses: &[KeyUse::CHANGES], ..HASH };
+
+pub(crate) const ROWS: &[Row] = &[
+    Row {
+        spec: Spec {
+            name: "hincrby",
+            usage: "key field increment",
+            summary: "Increment the integer value of a field by the given amount",
+            ..COUNTER
+        },
+        run: hincrby,
+    },
+    Row {
+        spec: Spec {
+            name: "hincrbyfloat",
+            usage: "key field float",
+            summary: "Increment the number in a field by the given amount, fractions included",
+            since: "2.6.0",
+            ..COUNTER
+        },
+        run: hincrbyfloat,
+    },
+];
+
+fn hincrby(call: &mut Call) -> Done {
+    let step = integer_argument(&call.args[3])?;
+    let no_integer = || Reply::error("ERR hash value is not an integer");
+    let before =
+        counter(call)?.map_or(Ok(0), |text| parse_integer(&text).ok_or_else(no_integer))?;
+    let overflow = || Reply::error("ERR increment or decrement would overflow");
+    let after = before.checked_add(step).ok_or_else(overflow)?;
+    set_counter(call, "hincrby", after.to_string().into())?;
+    Ok(call.changed(Reply::Integer(after), vec![call.args[1].clone()]))
+}
+
+fn hincrbyfloat(call: &mut Call) -> Done {
+    let Spelled::Finite(step) = Spelled::parse(&call.args[3])? else {
+        return Err(Reply::error("ERR value is NaN or Infinity"));
+    };
+    let no_float = |_| Reply::error("ERR hash value is not a float");
+    let before = counter(call)?.unwrap_or(Bytes::from_static(b"0"));
+    let sum = match Spelled::parse(&before).map_err(no_float)? {
+        Spelled::Finite(before) => before.plus(step),
+        Spelled::Infinite => None,
+    };
+    let error = || Reply::error("ERR increment would produce NaN or Infinity");
+    let sum = Bytes::from(sum.ok_or_else(error)?.show());
+    set_counter(call, "hincrbyfloat", sum.clone())?;
+    let (key, field) = (&call.args[1], &call.args[2]);
+    let set = vec![Bytes::from_static(b"HSET"), key.clone(), field.clone(), sum.clone()];
+    Ok(Outcome::changed(Reply::Bulk(sum), key, set))
+}
+
+/// Returns the current value of the field that the command names.
+fn counter(call: &mut Call) -> Result<Option<Bytes>, Reply> {
+    let field = &call.args[2];
+    Ok(call.get::<Hash>(&call.args[1])?.and_then(|hash| hash.get(field)).cloned())
+}
+
+fn set_counter(call: &mut Call, event: &'static str, value: Bytes) -> Result<(), Reply> {
+    let (key, field, sizes) = (&call.args[1], &call.args[2], call.context.sizes);
+    call.change_or_make(key, |hash: &mut Hash| {
+        let expiry = hash.expiry(field);
+        hash.set(field, value, &sizes);
+        Ok(hash.set_expiry(field, expiry))
+    })?;
+    call.notify(Classes::HASH, event, key);
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::test_server::Server;
+
+    #[test]
+    fn fields_count_as_on_the_real_server() {
+        Server::master().replies(&[
+            ("HINCRBY h n 5", "(integer) 5"),
+            ("HINCRBY h n -7", "(integer) -2"),
+            ("HINCRBYFLOAT h n 0.5", "\"-1.5\""),
+            ("HINCRBY h n 1", "(error) ERR hash value is not an integer"),
+            ("HINCRBY h n x", "(error) ERR value is not an integer or out of range"),
+            ("HSET h n 9223372036854775807 t text i inf", "(integer) 2"),
+            ("HINCRBY h n 1", "(error) ERR increment or decrement would overflow"),
+            ("HINCRBYFLOAT h n x", "(error) ERR value is not a valid float"),
+            ("HINCRBYFLOAT h n inf", "(error) ERR value is NaN or Infinity"),
+            ("HINCRBYFLOAT h t 1", "(error) ERR hash value is not a float"),
+            ("HINCRBYFLOAT h i 1", "(error) ERR increment would produce NaN or Infinity"),
+            ("HINCRBY new n x", "(error) ERR value is not an integer or out of range"),
+            ("EXISTS new", "(integer) 0"),
+        ]);
+    }
+
+    #[test]
+    fn replicas_are_told_the_sum() {
+        Server::master().propagates(&[
+            ("hincrby h n 5", "hincrby h n 5"),
+            ("hincrbyfloat h n 0.1", "HSET h n 5.1"),
+            ("hincrby h n 5", ""),
+        ]);
+    }
+}

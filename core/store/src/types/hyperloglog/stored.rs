@@ -1,0 +1,154 @@
+//! The string representation of a HyperLogLog.
+//!
+//! The rule (Redis 7.0, `hyperloglog.c: hllhdr, isHLLObjectOrReply,
+//! hllSparseToDense`): the header is the magic `HYLL`, an encoding byte, three unused bytes, and
+//! the cached cardinality in eight little-endian bytes, whose top bit marks it as stale. The
+//! registers follow. They start sparse and become dense once a rank is too high for a run or the
+//! string would exceed `hll-sparse-max-bytes`.
+
+use bytes::BytesMut;
+
+use super::dense;
+use super::element::{Mark, REGISTERS};
+use super::estimate::Histogram;
+use super::sparse::{self, Raised, Run, runs};
+use crate::{Reply, Sizes};
+
+const MAGIC: &[u8] = b"HYLL";
+const FORM_AT: usize = 4;
+const COUNT_AT: usize = 8;
+const HEAD_BYTES: usize = 16;
+const CHANGED_SINCE: u64 = 1 << 63;
+
+/// The encoding of the registers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Form {
+    /// Six bits per register.
+    Dense = 0,
+    /// Run-length encoded.
+    Sparse = 1,
+}
+
+/// A read-only view of a string with a valid HyperLogLog header.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Stored<'a> {
+    text: &'a [u8],
+    pub form: Form,
+}
+
+impl<'a> Stored<'a> {
+    pub fn read(text: &'a [u8]) -> Result<Stored<'a>, Reply> {
+        let has_head = text.len() >= HEAD_BYTES && text.starts_with(MAGIC);
+        match has_head.then(|| text[FORM_AT]) {
+            Some(0) if text.len() == HEAD_BYTES + dense::BYTES => {
+                Ok(Stored { text, form: Form::Dense })
+            }
+            Some(1) => Ok(Stored { text, form: Form::Sparse }),
+            _ => Err(Reply::error("WRONGTYPE Key is not a valid HyperLogLog string value.")),
+        }
+    }
+
+    fn registers(self) -> &'a [u8] {
+        &self.text[HEAD_BYTES..]
+    }
+
+    /// Iterates over the runs of a sparse HyperLogLog.
+    pub fn runs(self) -> impl Iterator<Item = Run> + 'a {
+        runs(self.registers())
+    }
+
+    /// Returns the cached cardinality, unless it is stale.
+    pub fn last_estimate(self) -> Option<i64> {
+        let bytes = self.text[COUNT_AT..HEAD_BYTES].try_into().expect("these are eight bytes");
+        i64::try_from(u64::from_le_bytes(bytes)).ok()
+    }
+
+    /// Returns the ranks of all registers; fails if a sparse value is corrupt.
+    pub fn ranks(self) -> Result<Vec<u8>, Reply> {
+        if self.form == Form::Dense {
+            let rank = |register| dense::rank(self.registers(), register);
+            return Ok((0..REGISTERS).map(rank).collect());
+        }
+        let (mut ranks, mut end) = (vec![0; REGISTERS], 0);
+        for run in self.runs() {
+            let begin = end;
+            end += run.len;
+            ranks.get_mut(begin..end).ok_or_else(corrupted)?.fill(run.rank);
+        }
+        if end == REGISTERS { Ok(ranks) } else { Err(corrupted()) }
+    }
+
+    /// Computes the estimated cardinality; fails if a sparse value is corrupt.
+    pub fn estimate(self) -> Result<i64, Reply> {
+        let histogram = match self.form {
+            Form::Dense => Histogram::of(self.ranks()?.into_iter().map(|rank| (rank, 1))),
+            Form::Sparse if self.runs().map(|run| run.len).sum::<usize>() != REGISTERS => {
+                return Err(corrupted());
+            }
+            Form::Sparse => Histogram::of(self.runs().map(|run| (run.rank, run.len as u32))),
+        };
+        Ok(histogram.estimate())
+    }
+}
+
+/// Returns the error for sparse runs that do not add up to the number of registers.
+fn corrupted() -> Reply {
+    Reply::error("INVALIDOBJ Corrupted HLL object detected")
+}
+
+/// Returns an empty sparse HyperLogLog, without a cached cardinality.
+pub(super) fn empty() -> BytesMut {
+    let mut text = BytesMut::from(MAGIC);
+    text.extend_from_slice(&[Form::Sparse as u8, 0, 0, 0]);
+    text.extend_from_slice(&CHANGED_SINCE.to_le_bytes());
+    text.extend_from_slice(&sparse::ALL_EMPTY);
+    text
+}
+
+/// Stores `estimate` as the cached cardinality.
+pub(super) fn keep_estimate(text: &mut BytesMut, estimate: i64) {
+    text[COUNT_AT..HEAD_BYTES].copy_from_slice(&estimate.to_le_bytes());
+}
+
+/// Marks the cached cardinality as stale.
+pub(super) fn forget_estimate(text: &mut BytesMut) {
+    text[HEAD_BYTES - 1] |= 0x80;
+}
+
+/// Converts `text` to the dense encoding, if it is sparse.
+pub(super) fn make_dense(text: &mut BytesMut) -> Result<(), Reply> {
+    let stored = Stored::read(text)?;
+    if stored.form == Form::Dense {
+        return Ok(());
+    }
+    let ranks = stored.ranks()?;
+    text.truncate(HEAD_BYTES);
+    text[FORM_AT] = Form::Dense as u8;
+    text.resize(HEAD_BYTES + dense::BYTES, 0);
+    let packed = &mut text[HEAD_BYTES..];
+    let marks = ranks.into_iter().enumerate();
+    marks.for_each(|(register, rank)| dense::set_rank(packed, register, rank));
+    Ok(())
+}
+
+/// Raises the register of `mark` to its rank, if lower; returns whether it changed.
+pub(super) fn raise(text: &mut BytesMut, mark: Mark, sizes: &Sizes) -> Result<bool, Reply> {
+    if text[FORM_AT] == Form::Sparse as u8 {
+        match sparse::raise(text, HEAD_BYTES, mark, sizes.hll_sparse_bytes) {
+            Raised::Not => return Ok(false),
+            Raised::Missing => return Err(corrupted()),
+            Raised::NoRoom => make_dense(text)?,
+            Raised::Yes => {
+                forget_estimate(text);
+                return Ok(true);
+            }
+        }
+    }
+    let packed = &mut text[HEAD_BYTES..];
+    let is_lower = dense::rank(packed, mark.register) < mark.rank;
+    if is_lower {
+        dense::set_rank(packed, mark.register, mark.rank);
+        forget_estimate(text);
+    }
+    Ok(is_lower)
+}

@@ -1,0 +1,150 @@
+//! A hash table on top of `Sequence`: named entries in scan order, which is the order of their
+//! names' digests.
+
+use std::cmp::Ordering;
+
+use bytes::Bytes;
+use hashslot_base::Digest;
+
+use super::{Item, Sequence};
+
+/// A name with its value. The name's digest is cached, so lookups rarely compare the name's bytes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Named<T> {
+    sign: Sign,
+    entry: (Bytes, T),
+}
+
+/// The fingerprint of a name. The digest consumes eight bytes per step and each step is invertible,
+/// so two names of equal length up to [`Sign::EXACT_BYTES`] are equal if their fingerprints are.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Sign {
+    digest: u64,
+    /// The first eight bytes of the name; zeros if it is shorter.
+    head: [u8; 8],
+}
+
+impl Sign {
+    const EXACT_BYTES: usize = 16;
+
+    fn of(name: &[u8]) -> Sign {
+        let mut digest = Digest::new();
+        digest.bytes(name);
+        Sign { digest: digest.value(), head: name.first_chunk().copied().unwrap_or_default() }
+    }
+}
+
+impl<T> Named<T> {
+    pub fn new(name: Bytes, thing: T) -> Named<T> {
+        Named { sign: Sign::of(&name), entry: (name, thing) }
+    }
+
+    pub fn digest(&self) -> u64 {
+        self.sign.digest
+    }
+
+    pub fn name(&self) -> &Bytes {
+        &self.entry.0
+    }
+
+    /// The name and its value.
+    pub fn entry(&self) -> &(Bytes, T) {
+        &self.entry
+    }
+
+    pub fn into_entry(self) -> (Bytes, T) {
+        self.entry
+    }
+
+    /// The name and a mutable reference to its value.
+    pub fn entry_mut(&mut self) -> (&Bytes, &mut T) {
+        let (name, thing) = &mut self.entry;
+        (name, thing)
+    }
+
+    /// Compares this entry with `name`, whose fingerprint is `sign`, in scan order.
+    fn order(&self, sign: Sign, name: &[u8]) -> Ordering {
+        self.sign.digest.cmp(&sign.digest).then_with(|| {
+            let is_short = name.len() == self.name().len() && name.len() <= Sign::EXACT_BYTES;
+            if is_short && sign == self.sign { Ordering::Equal } else { self.name()[..].cmp(name) }
+        })
+    }
+}
+
+impl<T: Clone> Item for Named<T> {
+    fn rank(&self) -> u64 {
+        self.sign.digest
+    }
+}
+
+/// Sorts entries into scan order.
+pub fn sort<T: Clone>(things: &mut [Named<T>]) {
+    things.sort_by(|one, other| one.order(other.sign, other.name()));
+}
+
+impl<T> Sequence<Named<T>> {
+    /// Looks up `name` in a sequence in scan order.
+    pub fn named(&self, name: &[u8]) -> Option<&Named<T>> {
+        let sign = Sign::of(name);
+        self.find_rank(sign.digest, |known| known.order(sign, name))
+    }
+
+    /// Searches an unsorted sequence linearly for `name`; returns its index, or the length as the
+    /// error.
+    pub fn find_anywhere(&self, name: &[u8]) -> Result<usize, usize> {
+        let sign = Sign::of(name);
+        self.iter().position(|known| known.order(sign, name).is_eq()).ok_or(self.len())
+    }
+}
+
+impl<T: Clone> Sequence<Named<T>> {
+    /// Looks up `name` mutably in a sequence in scan order.
+    pub fn named_mut(&mut self, name: &[u8]) -> Option<&mut Named<T>> {
+        let sign = Sign::of(name);
+        self.find_rank_mut(sign.digest, |known| known.order(sign, name))
+    }
+
+    /// Removes `name` from a sequence in scan order.
+    pub fn take(&mut self, name: &[u8]) -> Option<Named<T>> {
+        let sign = Sign::of(name);
+        self.take_rank(sign.digest, |known| known.order(sign, name))
+    }
+
+    /// Inserts an entry into a sequence in scan order; its name must be new.
+    pub fn put(&mut self, named: Named<T>) {
+        let (sign, name) = (named.sign, named.name().clone());
+        self.put_rank(named, |known| known.order(sign, &name));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns the digest state of a name of `len` bytes after consuming `words`.
+    fn state(len: usize, words: &[[u8; 8]]) -> u64 {
+        let step =
+            |state: u64, word: u64| (state ^ word).wrapping_mul(0x100_0000_01b3).rotate_left(29);
+        let words = words.iter().map(|&word| u64::from_le_bytes(word));
+        words.fold(step(0xcbf2_9ce4_8422_2325, len as u64), step)
+    }
+
+    #[test]
+    fn names_with_the_same_digest_are_told_apart() {
+        let pairs: [[&[[u8; 8]]; 2]; 2] = [
+            [&[*b"one name"], &[*b"another "]],
+            [&[*b"the same", *b"one name"], &[*b"the same", *b"another "]],
+        ];
+        for pair in pairs {
+            // The last word cancels the digest state, so both names collide.
+            let [one, other] = pair.map(|words| {
+                let last = state(8 * words.len() + 8, words).to_le_bytes();
+                Bytes::from([words.concat(), last.to_vec()].concat())
+            });
+            assert_eq!(Sign::of(&one).digest, Sign::of(&other).digest);
+            let mut table = Sequence::default();
+            table.put(Named::new(one.clone(), ()));
+            assert!(table.named(&one).is_some() && table.named(&other).is_none());
+        }
+    }
+}

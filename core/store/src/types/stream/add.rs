@@ -1,0 +1,246 @@
+//! XADD and XTRIM.
+//!
+//! The rule (Redis 7.0, `t_stream.c: xaddCommand, xtrimCommand, streamParseAddOrTrimArgsOrReply`):
+//! trimming drops entries until a given number remain (MAXLEN), or until none has a smaller ID
+//! (MINID). With `~` only whole nodes are dropped, and at most LIMIT entries, by default a hundred
+//! nodes' worth. That result depends on a server's node layout, and the ID generated for `*` on its
+//! clock. So the propagated command has the actual ID and, instead of `~`, the stream's resulting
+//! length or first ID.
+//!
+//! How we differ: if `ms-*` runs out of sequence numbers, a real server reports either that the ID
+//! is too small or that the entry is too large, depending on its last system call; we report the
+//! former.
+
+use bytes::Bytes;
+
+use super::entries::{Bound, Entries, Extent, NewId};
+use super::id::{Id, Written};
+use super::{STREAM, Stream};
+use crate::execute::{Call, Done};
+use crate::number::integer_argument;
+use crate::types::string::WRITE_GROW_FAST;
+use crate::{Classes, Context, Flags, KeyUse, Outcome, Reply, Role, Row, Spec};
+
+pub(super) const XADD: Row = Row {
+    spec: Spec {
+        name: "xadd",
+        arity: -5,
+        flags: WRITE_GROW_FAST,
+        usage: "key [NOMKSTREAM] [<MAXLEN|MINID> [=|~] threshold [LIMIT count]] <*|id> field value \
+                [field value ...]",
+        summary: "Add an entry at the end of a stream",
+        uses: &[KeyUse {
+            note: Some("UPDATE instead of INSERT because of the optional trimming feature"),
+            ..KeyUse::ADJUSTS
+        }],
+        tips: &["nondeterministic_output"],
+        ..STREAM
+    },
+    run: add,
+};
+
+pub(super) const XTRIM: Row = Row {
+    spec: Spec {
+        name: "xtrim",
+        arity: -4,
+        flags: Flags::WRITE,
+        usage: "key <MAXLEN|MINID> [=|~] threshold [LIMIT count]",
+        summary: "Drop the oldest entries of a stream",
+        uses: &[KeyUse::SHRINKS],
+        tips: &["nondeterministic_output"],
+        ..STREAM
+    },
+    run: trim,
+};
+
+/// The trimming options parsed so far.
+#[derive(Default)]
+struct Trimming {
+    /// The MAXLEN or MINID threshold, and its argument index.
+    bound: Option<(Bound, usize)>,
+    exactness: Exactness,
+    limit: Option<u64>,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Exactness {
+    #[default]
+    Exact,
+    /// Approximate trimming (`~`).
+    Nearly,
+}
+
+impl Trimming {
+    /// Parses a trimming option at index `at`; returns the index after it, or `None` if there is no
+    /// such option.
+    fn read(&mut self, args: &[Bytes], at: usize) -> Result<Option<usize>, Reply> {
+        let [word, value, rest @ ..] = &args[at..] else { return Ok(None) };
+        let read: fn(&[u8]) -> Result<Bound, Reply> = match word.to_ascii_uppercase().as_slice() {
+            b"MAXLEN" => |text| not_negative(text, "MAXLEN").map(Bound::Len),
+            b"MINID" => |text| Id::read(text).map(Bound::Id),
+            b"LIMIT" => {
+                self.limit = Some(not_negative(value, "LIMIT")?);
+                return Ok(Some(at + 2));
+            }
+            _ => return Ok(None),
+        };
+        if self.bound.is_some() {
+            return Err(Reply::error(
+                "ERR syntax error, MAXLEN and MINID options at the same time are not compatible",
+            ));
+        }
+        let (exactness, place) = match &value[..] {
+            b"~" if !rest.is_empty() => (Exactness::Nearly, at + 2),
+            b"=" if !rest.is_empty() => (Exactness::Exact, at + 2),
+            _ => (Exactness::Exact, at + 1),
+        };
+        self.exactness = exactness;
+        self.bound = Some((read(&args[place])?, place));
+        Ok(Some(place + 1))
+    }
+
+    /// Validates the options and returns the threshold, if any, with the trimming mode. For a
+    /// command from the master, LIMIT is ignored.
+    fn settle(&self, context: &Context) -> Result<Option<(Bound, Extent)>, Reply> {
+        if self.bound.is_none() && self.limit.is_some_and(|limit| limit > 0) {
+            return Err(Reply::error(
+                "ERR syntax error, LIMIT cannot be used without specifying a trimming strategy",
+            ));
+        }
+        let extent = match (self.exactness, self.limit) {
+            (Exactness::Nearly, _) if context.role == Role::Applying => {
+                Extent::Nodes { limit: None }
+            }
+            (Exactness::Nearly, limit) => {
+                let limit = limit.unwrap_or_else(|| usual_limit(context));
+                Extent::Nodes { limit: Some(limit).filter(|&limit| limit > 0) }
+            }
+            (Exactness::Exact, Some(_)) if context.role != Role::Applying => {
+                return Err(Reply::error(
+                    "ERR syntax error, LIMIT cannot be used without the special ~ option",
+                ));
+            }
+            (Exactness::Exact, _) => Extent::Exact,
+        };
+        Ok(self.bound.map(|(bound, _)| (bound, extent)))
+    }
+
+    /// Rewrites an approximate threshold in `call` to the exact result, for propagation.
+    fn tell(&self, entries: &Entries, call: &mut [Bytes]) {
+        let Some((bound, place)) = self.bound.filter(|_| self.exactness == Exactness::Nearly)
+        else {
+            return;
+        };
+        call[place - 1] = Bytes::from_static(b"=");
+        call[place] = match bound {
+            Bound::Len(_) => entries.len.to_string().into(),
+            Bound::Id(_) => entries.nodes.first().map_or(Id::GREATEST, |node| node.id()).text(),
+        };
+    }
+}
+
+/// Parses the non-negative argument of `option`.
+fn not_negative(text: &[u8], option: &str) -> Result<u64, Reply> {
+    u64::try_from(integer_argument(text)?)
+        .map_err(|_| Reply::error(format!("ERR The {option} argument must be >= 0.")))
+}
+
+/// The default LIMIT: the number of entries in a hundred nodes.
+fn usual_limit(context: &Context) -> u64 {
+    match context.sizes.stream_node_entries.saturating_mul(100) {
+        0 => 10_000,
+        limit => limit.min(1_000_000),
+    }
+}
+
+/// The arguments of XADD before the fields.
+struct Head {
+    trimming: Trimming,
+    makes_stream: bool,
+    id: NewId,
+    /// The argument index of the ID.
+    at: usize,
+}
+
+impl Head {
+    fn read(args: &[Bytes]) -> Result<Head, Reply> {
+        let trimming = Trimming::default();
+        let mut head = Head { trimming, makes_stream: true, id: NewId::Next, at: 2 };
+        while let Some(word) = args.get(head.at).filter(|&word| word != "*") {
+            if let Some(behind) = head.trimming.read(args, head.at)? {
+                head.at = behind;
+            } else if word.eq_ignore_ascii_case(b"NOMKSTREAM") {
+                (head.makes_stream, head.at) = (false, head.at + 1);
+            } else {
+                head.id = match Written::read(word)? {
+                    Written::AnyOf(ms) => NewId::In(ms),
+                    _ => NewId::This(Id::read(word)?),
+                };
+                break;
+            }
+        }
+        Ok(head)
+    }
+}
+
+fn add(call: &mut Call) -> Done {
+    let args = call.args;
+    let Head { trimming, makes_stream, id, at } = Head::read(args)?;
+    let trim = trimming.settle(call.context)?;
+    let texts = args.get(at + 1..).filter(|texts| !texts.is_empty() && texts.len() % 2 == 0);
+    let texts = texts.ok_or_else(|| XADD.wrong_arity())?;
+    if id == NewId::This(Id::LEAST) {
+        return Err(Reply::error("ERR The ID specified in XADD must be greater than 0-0"));
+    }
+    let (now_ms, sizes) = (call.context.now.millis(), call.context.sizes);
+    let mut told = args.to_vec();
+    let grow = |stream: &mut Stream| {
+        let entries = &mut stream.entries;
+        let id = entries.add(id, texts.into(), now_ms, &sizes)?;
+        let dropped = trim.map_or(0, |(bound, extent)| entries.trim(bound, extent));
+        trimming.tell(entries, &mut told);
+        Ok((id, dropped))
+    };
+    let key = &args[1];
+    let grown = if makes_stream {
+        call.change_or_make(key, grow).map(Some)
+    } else {
+        call.change(key, grow)
+    };
+    let Some((given, dropped)) = grown? else { return Ok(Reply::Null.into()) };
+    call.notify(Classes::STREAM, "xadd", key);
+    call.wake_readers(key);
+    if dropped > 0 {
+        call.notify(Classes::STREAM, "xtrim", key);
+    }
+    if !matches!(id, NewId::This(_)) {
+        told[at] = given.text();
+    }
+    Ok(Outcome::changed(given.reply(), key, told))
+}
+
+fn trim(call: &mut Call) -> Done {
+    let (args, mut trimming, mut at) = (call.args, Trimming::default(), 2);
+    while at < args.len() {
+        at = trimming.read(args, at)?.ok_or_else(Reply::syntax_error)?;
+    }
+    if trimming.bound.is_none() && trimming.limit.is_none_or(|limit| limit == 0) {
+        return Err(Reply::error(
+            "ERR syntax error, XTRIM must be called with a trimming strategy",
+        ));
+    }
+    let trim = trimming.settle(call.context)?;
+    let mut told = args.to_vec();
+    let key = &args[1];
+    let dropped = call.change(key, |stream: &mut Stream| {
+        let dropped = trim.map_or(0, |(bound, extent)| stream.entries.trim(bound, extent));
+        trimming.tell(&stream.entries, &mut told);
+        Ok(dropped)
+    })?;
+    let reply = Reply::Integer(dropped.unwrap_or(0) as i64);
+    if dropped.unwrap_or(0) == 0 {
+        return Ok(reply.into());
+    }
+    call.notify(Classes::STREAM, "xtrim", key);
+    Ok(Outcome::changed(reply, key, told))
+}

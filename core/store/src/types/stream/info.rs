@@ -1,0 +1,213 @@
+//! XINFO STREAM, GROUPS and CONSUMERS.
+//!
+//! The rule (Redis 7.0, `t_stream.c: xinfoCommand, xinfoReplyWithStreamInfo,
+//! streamReplyWithCGLag`): FULL lists the entries, the groups and their pending entries, each up to
+//! COUNT (default 10; 0 means all). A group's lag is the number of entries not yet delivered to it;
+//! it is unknown while deletions have left gaps.
+
+use bytes::Bytes;
+
+use super::entries::Entries;
+use super::group::{Consumer, Group};
+use super::id::Id;
+use super::node::{Entry, Node};
+use super::range::replies;
+use super::rax::nodes_in_tree;
+use super::xgroup::no_such_group;
+use super::{SECOND, STREAM as SPEC, Stream, wrong_subcommand};
+use crate::execute::{Call, Done};
+use crate::number::integer_argument;
+use crate::{Dialect, Flags, KeyUse, Reply, Row, Spec};
+
+const XINFO: Spec = Spec { flags: Flags::READONLY, keys: SECOND, uses: &[KeyUse::READS], ..SPEC };
+
+pub(super) const STREAM: Row = Row {
+    spec: Spec {
+        name: "xinfo|stream",
+        arity: -3,
+        usage: "key [FULL [COUNT count]]",
+        summary: "What there is to know of a stream",
+        ..XINFO
+    },
+    run: about_stream,
+};
+
+pub(super) const GROUPS: Row = Row {
+    spec: Spec {
+        name: "xinfo|groups",
+        arity: 3,
+        usage: "key",
+        summary: "The groups of a stream",
+        ..XINFO
+    },
+    run: |call| {
+        let dialect = call.context.dialect();
+        let stream = stream_of(call)?;
+        let groups = stream.groups.iter();
+        let about =
+            |(name, group): (&Bytes, &Group)| about_group(name, group, &stream.entries, dialect);
+        let groups = groups.map(about);
+        Ok(Reply::Array(groups.collect()).into())
+    },
+};
+
+pub(super) const CONSUMERS: Row = Row {
+    spec: Spec {
+        name: "xinfo|consumers",
+        arity: 4,
+        usage: "key group",
+        summary: "The consumers of a group",
+        tips: &["nondeterministic_output"],
+        ..XINFO
+    },
+    run: |call| {
+        let (args, now_ms) = (call.args, call.context.now_ms());
+        let is_noted = call.context.dialect().consumers_are_noted;
+        let group = stream_of(call)?.groups.get(&args[3]);
+        let group = group.ok_or_else(|| no_such_group(&args[2], &args[3]))?;
+        let consumers = group.consumers.iter().map(|(name, consumer)| {
+            let since = |at_ms: i64| (now_ms - at_ms).max(0);
+            let inactive = Reply::Integer(consumer.active_ms.map_or(-1, since));
+            let common = [
+                ("name", Reply::Bulk(name.clone())),
+                ("pending", count(consumer.pending.len())),
+                ("idle", Reply::Integer(since(consumer.seen_ms))),
+            ];
+            map(common.into_iter().chain(is_noted.then_some(("inactive", inactive))))
+        });
+        Ok(Reply::Array(consumers.collect()).into())
+    },
+};
+
+/// Returns the command's stream; an error if the key is missing.
+fn stream_of<'a>(call: &'a mut Call) -> Result<&'a Stream, Reply> {
+    let key = &call.args[2];
+    call.get::<Stream>(key)?.ok_or_else(|| Reply::error("ERR no such key"))
+}
+
+fn count(count: usize) -> Reply {
+    Reply::Integer(count as i64)
+}
+
+fn or_null(number: Option<i64>) -> Reply {
+    number.map_or(Reply::Null, Reply::Integer)
+}
+
+fn map(pairs: impl IntoIterator<Item = (&'static str, Reply)>) -> Reply {
+    Reply::Map(pairs.into_iter().map(|(name, value)| (Reply::bulk(name), value)).collect())
+}
+
+fn about_stream(call: &mut Call) -> Done {
+    let args = call.args;
+    let dialect = call.context.dialect();
+    let stream = stream_of(call)?;
+    let entries = &stream.entries;
+    let mut pairs = vec![
+        ("length", Reply::Integer(entries.len as i64)),
+        ("radix-tree-keys", count(entries.nodes.len())),
+        ("radix-tree-nodes", count(nodes_in_tree(entries.nodes.iter().map(Node::id)))),
+        ("last-generated-id", entries.last.reply()),
+        ("max-deleted-entry-id", entries.deleted.reply()),
+        ("entries-added", Reply::Integer(entries.added as i64)),
+        ("recorded-first-entry-id", entries.first.reply()),
+    ];
+    match read_full(args)? {
+        None => {
+            let one = |entry: Option<&Entry>| entry.map_or(Reply::Null, Entry::reply);
+            pairs.extend([
+                ("groups", count(stream.groups.len())),
+                ("first-entry", one(entries.range(Id::LEAST, Id::GREATEST).next())),
+                ("last-entry", one(entries.range_back(Id::LEAST, Id::GREATEST).next())),
+            ]);
+        }
+        Some(most) => {
+            let groups = stream.groups.iter();
+            let groups =
+                groups.map(|(name, group)| all_of_group(name, group, entries, most, dialect));
+            pairs.extend([
+                ("entries", replies(entries.range(Id::LEAST, Id::GREATEST), most)),
+                ("groups", Reply::Array(groups.collect())),
+            ]);
+        }
+    }
+    Ok(map(pairs).into())
+}
+
+/// Parses `[FULL [COUNT count]]` into the limit per list; `None` without FULL.
+fn read_full(args: &[Bytes]) -> Result<Option<usize>, Reply> {
+    const USUAL: usize = 10;
+    let is = |at: usize, word: &str| args[at].eq_ignore_ascii_case(word.as_bytes());
+    match args.len() {
+        3 => Ok(None),
+        4 if is(3, "FULL") => Ok(Some(USUAL)),
+        6 if is(3, "FULL") && is(4, "COUNT") => Ok(Some(match integer_argument(&args[5])? {
+            ..0 => USUAL,
+            0 => usize::MAX,
+            most => usize::try_from(most).unwrap_or(usize::MAX),
+        })),
+        _ => Err(wrong_subcommand(args)),
+    }
+}
+
+fn about_group(name: &Bytes, group: &Group, entries: &Entries, dialect: &Dialect) -> Reply {
+    map([
+        ("name", Reply::Bulk(name.clone())),
+        ("consumers", count(group.consumers.len())),
+        ("pending", count(group.pending.len())),
+        ("last-delivered-id", group.last.reply()),
+        ("entries-read", or_null(group.read)),
+        ("lag", or_null(group.lag(entries, dialect))),
+    ])
+}
+
+/// Builds the XINFO STREAM FULL entry of a group, with its PEL and consumers.
+fn all_of_group(
+    name: &Bytes,
+    group: &Group,
+    entries: &Entries,
+    most: usize,
+    dialect: &Dialect,
+) -> Reply {
+    let pending = group.pending.iter().take(most).map(|(id, pending)| {
+        Reply::Array(vec![
+            id.reply(),
+            Reply::Bulk(pending.consumer.clone()),
+            Reply::Integer(pending.given_ms),
+            Reply::Integer(pending.times as i64),
+        ])
+    });
+    let consumers = group.consumers.iter();
+    let consumers =
+        consumers.map(|(name, consumer)| all_of_consumer(name, consumer, group, most, dialect));
+    map([
+        ("name", Reply::Bulk(name.clone())),
+        ("last-delivered-id", group.last.reply()),
+        ("entries-read", or_null(group.read)),
+        ("lag", or_null(group.lag(entries, dialect))),
+        ("pel-count", count(group.pending.len())),
+        ("pending", Reply::Array(pending.collect())),
+        ("consumers", Reply::Array(consumers.collect())),
+    ])
+}
+
+fn all_of_consumer(
+    name: &Bytes,
+    consumer: &Consumer,
+    group: &Group,
+    most: usize,
+    dialect: &Dialect,
+) -> Reply {
+    let pending = consumer.pending.iter().take(most).filter_map(|id| {
+        let pending = group.pending.get(id)?;
+        let (given, times) = (Reply::Integer(pending.given_ms), pending.times as i64);
+        Some(Reply::Array(vec![id.reply(), given, Reply::Integer(times)]))
+    });
+    let seen =
+        [("name", Reply::Bulk(name.clone())), ("seen-time", Reply::Integer(consumer.seen_ms))];
+    let active = ("active-time", Reply::Integer(consumer.active_ms.unwrap_or(-1)));
+    let rest = [
+        ("pel-count", count(consumer.pending.len())),
+        ("pending", Reply::Array(pending.collect())),
+    ];
+    map(seen.into_iter().chain(dialect.consumers_are_noted.then_some(active)).chain(rest))
+}

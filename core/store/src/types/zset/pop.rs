@@ -1,0 +1,288 @@
+//! ZPOPMIN, ZPOPMAX, ZMPOP and their blocking variants.
+//!
+//! The rule (Redis 7.0, `t_zset.c: genericZpopCommand, blockingGenericZpopCommand`): with several
+//! keys, members are popped from the first that exists. The command is propagated as ZPOPMIN or
+//! ZPOPMAX on that key, with the number actually popped. The ZPOPMIN reply has pairs in RESP3 only
+//! if a count was given; ZMPOP always replies with the key and then pairs.
+
+use bytes::Bytes;
+
+use super::{Direction, Scored, Scores, ZSET, Zset, list, pair};
+use crate::blocking::{Unit, until_ms};
+use crate::execute::{Call, Done};
+use crate::number::count_argument;
+use crate::types::string::WRITE_FAST;
+use crate::{Classes, Flags, KeyRule, KeySpec, KeyUse, Outcome, Reply, Row, Spec};
+
+/// The defaults for the specs of ZPOPMIN and ZPOPMAX.
+const POP: Spec = Spec {
+    arity: -2,
+    flags: WRITE_FAST,
+    usage: "key [count]",
+    since: "5.0.0",
+    uses: &[KeyUse::TAKES],
+    ..ZSET
+};
+
+/// The defaults for the specs of BZPOPMIN and BZPOPMAX.
+const POP_OR_WAIT: Spec = Spec {
+    arity: -3,
+    flags: WRITE_FAST.with(Flags::NOSCRIPT).with(Flags::BLOCKING),
+    keys: KeySpec::new(1, -2, 1),
+    usage: "key [key ...] timeout",
+    ..POP
+};
+
+pub(crate) const ROWS: &[Row] = &[
+    Row {
+        spec: Spec {
+            name: "zpopmin",
+            summary: "Remove and return the members with the least scores",
+            ..POP
+        },
+        run: |call| pop_one(call, Direction::Up),
+    },
+    Row {
+        spec: Spec {
+            name: "zpopmax",
+            summary: "Remove and return the members with the greatest scores",
+            ..POP
+        },
+        run: |call| pop_one(call, Direction::Down),
+    },
+    Row {
+        spec: Spec {
+            name: "bzpopmin",
+            summary: "Remove and return the member with the least score, or wait for one",
+            ..POP_OR_WAIT
+        },
+        run: |call| pop_or_wait(call, Direction::Up),
+    },
+    Row {
+        spec: Spec {
+            name: "bzpopmax",
+            summary: "Remove and return the member with the greatest score, or wait for one",
+            ..POP_OR_WAIT
+        },
+        run: |call| pop_or_wait(call, Direction::Down),
+    },
+    Row {
+        spec: Spec {
+            name: "zmpop",
+            arity: -4,
+            flags: Flags::WRITE.with(Flags::MOVABLE_KEYS),
+            keys: KeySpec::NONE,
+            usage: "numkeys key [key ...] MIN|MAX [COUNT count]",
+            summary: "Remove and return members of the first sorted set that is there",
+            since: "7.0.0",
+            rules: &[KeyRule::counted(1, KeyUse::TAKES)],
+            ..ZSET
+        },
+        run: zmpop,
+    },
+    Row {
+        spec: Spec {
+            name: "bzmpop",
+            arity: -5,
+            flags: Flags::WRITE.with(Flags::MOVABLE_KEYS).with(Flags::BLOCKING),
+            keys: KeySpec::NONE,
+            usage: "timeout numkeys key [key ...] MIN|MAX [COUNT count]",
+            summary: "Remove and return members of the first sorted set there is, or wait for one",
+            since: "7.0.0",
+            rules: &[KeyRule::counted(2, KeyUse::TAKES)],
+            ..ZSET
+        },
+        run: bzmpop,
+    },
+];
+
+/// Pops up to `count` members, in the order `from`; `None` if the key is missing.
+fn pop(
+    call: &mut Call,
+    key: &Bytes,
+    from: Direction,
+    count: usize,
+) -> Result<Option<Vec<Scored>>, Reply> {
+    let popped = call.change(key, |zset: &mut Zset| {
+        let len = zset.len();
+        let count = count.min(len);
+        let ranks = match from {
+            Direction::Up => 0..count,
+            Direction::Down => len - count..len,
+        };
+        Ok(from.turn(zset.take(ranks)))
+    })?;
+    if popped.as_ref().is_some_and(|popped| !popped.is_empty()) {
+        let event = match from {
+            Direction::Up => "zpopmin",
+            Direction::Down => "zpopmax",
+        };
+        call.notify(Classes::ZSET, event, key);
+    }
+    Ok(popped)
+}
+
+/// Builds the ZPOPMIN or ZPOPMAX to propagate.
+fn told(key: &Bytes, from: Direction, count: Option<usize>) -> Vec<Bytes> {
+    let name = match from {
+        Direction::Up => "ZPOPMIN",
+        Direction::Down => "ZPOPMAX",
+    };
+    let count = count.map(|count| Bytes::from(count.to_string()));
+    [Bytes::from(name), key.clone()].into_iter().chain(count).collect()
+}
+
+/// Returns a member and its score as two reply elements.
+fn flat(one: Scored) -> [Reply; 2] {
+    pair(one).into()
+}
+
+fn pop_one(call: &mut Call, from: Direction) -> Done {
+    let count = match &call.args[2..] {
+        [] => None,
+        [count] => Some(count_argument(count, 0, "value is out of range, must be positive")?),
+        _ => return Err(Reply::syntax_error()),
+    };
+    let key = &call.args[1];
+    let popped = pop(call, key, from, count.unwrap_or(1))?.unwrap_or_default();
+    let is_any = !popped.is_empty();
+    let reply = match count {
+        None => Reply::Array(popped.into_iter().flat_map(flat).collect()),
+        Some(_) => list(popped, Scores::Shown),
+    };
+    Ok(if is_any { call.changed(reply, vec![key.clone()]) } else { reply.into() })
+}
+
+fn pop_or_wait(call: &mut Call, from: Direction) -> Done {
+    let (timeout, keys) = call.args[1..].split_last().expect("its arity says that it has one");
+    let until_ms = until_ms(timeout, Unit::Seconds, call.context)?;
+    for key in call.ready_keys::<Zset>(keys) {
+        if let Some(popped) = pop(call, &key, from, 1)? {
+            let members = popped.into_iter().flat_map(flat);
+            let reply = std::iter::once(Reply::Bulk(key.clone())).chain(members).collect();
+            return Ok(Outcome::changed(Reply::Array(reply), &key, told(&key, from, None)));
+        }
+    }
+    Ok(call.wait(keys, until_ms, Reply::NullArray))
+}
+
+/// The parsed arguments of ZMPOP or BZMPOP.
+struct Wanted<'a> {
+    keys: &'a [Bytes],
+    from: Direction,
+    count: usize,
+}
+
+impl Wanted<'_> {
+    /// Parses the arguments from `numkeys` on.
+    fn read(args: &[Bytes]) -> Result<Wanted<'_>, Reply> {
+        let len = count_argument(&args[0], 1, "numkeys should be greater than 0")?;
+        let (keys, rest) = args[1..].split_at_checked(len).ok_or_else(Reply::syntax_error)?;
+        let (from, options) = rest.split_first().ok_or_else(Reply::syntax_error)?;
+        let from = match from.to_ascii_lowercase().as_slice() {
+            b"min" => Direction::Up,
+            b"max" => Direction::Down,
+            _ => return Err(Reply::syntax_error()),
+        };
+        let count = match options {
+            [] => 1,
+            [word, count, rest @ ..] if word.eq_ignore_ascii_case(b"count") => {
+                let count = count_argument(count, 1, "count should be greater than 0")?;
+                if !rest.is_empty() {
+                    return Err(Reply::syntax_error());
+                }
+                count
+            }
+            _ => return Err(Reply::syntax_error()),
+        };
+        Ok(Wanted { keys, from, count })
+    }
+
+    /// Pops from the first of `keys` that exists; `None` if none does.
+    fn pop(&self, call: &mut Call, keys: &[Bytes]) -> Result<Option<Outcome>, Reply> {
+        for key in keys {
+            if let Some(popped) = pop(call, key, self.from, self.count)? {
+                let told = told(key, self.from, Some(popped.len()));
+                let pairs = popped.into_iter().map(|one| Reply::Array(flat(one).into())).collect();
+                let reply = Reply::Array(vec![Reply::Bulk(key.clone()), Reply::Array(pairs)]);
+                return Ok(Some(Outcome::changed(reply, key, told)));
+            }
+        }
+        Ok(None)
+    }
+}
+
+fn zmpop(call: &mut Call) -> Done {
+    let wanted = Wanted::read(&call.args[1..])?;
+    let popped = wanted.pop(call, wanted.keys)?;
+    Ok(popped.unwrap_or_else(|| Reply::NullArray.into()))
+}
+
+fn bzmpop(call: &mut Call) -> Done {
+    let wanted = Wanted::read(&call.args[2..])?;
+    let until_ms = until_ms(&call.args[1], Unit::Seconds, call.context)?;
+    let ready = call.ready_keys::<Zset>(wanted.keys);
+    let popped = wanted.pop(call, &ready)?;
+    Ok(popped.unwrap_or_else(|| call.wait(wanted.keys, until_ms, Reply::NullArray)))
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::test_server::Server;
+
+    #[test]
+    fn the_least_and_the_greatest_go() {
+        Server::master().replies(&[
+            ("ZADD k 1 a 2 b 3 c 4 d 5 e 6 f", "(integer) 6"),
+            ("ZPOPMIN k", "1) \"a\"\n2) (double) 1"),
+            ("ZPOPMAX k 1", "1) 1) \"f\"\n   2) (double) 6"),
+            ("ZPOPMAX k 0", "(empty array)"),
+            ("ZPOPMIN nope", "(empty array)"),
+            (
+                "ZMPOP 2 nope k MAX COUNT 2",
+                "1) \"k\"\n2) 1) 1) \"e\"\n      2) (double) 5\n   \
+                 2) 1) \"d\"\n      2) (double) 4",
+            ),
+            ("BZPOPMIN nope k 0", "1) \"k\"\n2) \"b\"\n3) (double) 2"),
+            ("BZMPOP 0 1 k MIN COUNT 9", "1) \"k\"\n2) 1) 1) \"c\"\n      2) (double) 3"),
+            ("EXISTS k", "(integer) 0"),
+            ("ZMPOP 1 k MIN", "(nil)"),
+        ]);
+    }
+
+    #[test]
+    fn replicas_are_told_a_call_that_does_not_wait() {
+        Server::master().propagates(&[
+            ("zadd k 1 a 2 b 3 c 4 d 5 e", "zadd k 1 a 2 b 3 c 4 d 5 e"),
+            ("zpopmin k 0", ""),
+            ("zpopmin k 1", "zpopmin k 1"),
+            ("zmpop 2 nope k max", "ZPOPMAX k 1"),
+            ("bzpopmin nope k 0", "ZPOPMIN k"),
+            ("bzmpop 0 1 k max count 9", "ZPOPMAX k 2"),
+            ("bzmpop 0 1 k max count 9", ""),
+        ]);
+    }
+
+    #[test]
+    fn who_finds_nobody_waits() {
+        let mut server = Server::master();
+        let outcome = server.run("BZPOPMAX a b 1.5");
+        let waits = outcome.waits.expect("nobody is there");
+        assert_eq!((waits.keys.len(), waits.until_ms), (2, Some(1_000_001_500)));
+        assert!(server.run("BZMPOP 0 1 a MIN").waits.is_some_and(|waits| waits.until_ms.is_none()));
+        server.replies(&[
+            ("SET s v", "OK"),
+            (
+                "BZPOPMIN a s 0",
+                "(error) WRONGTYPE Operation against a key holding the wrong kind of value",
+            ),
+            ("BZMPOP x 1 s MIN", "(error) ERR timeout is not a float or out of range"),
+            ("BZMPOP x 0 s MIN", "(error) ERR numkeys should be greater than 0"),
+            ("ZMPOP 1 s MIN COUNT 0", "(error) ERR count should be greater than 0"),
+            ("ZMPOP 1 s MID", "(error) ERR syntax error"),
+            ("ZMPOP 2 s MIN", "(error) ERR syntax error"),
+            ("ZPOPMIN s -1", "(error) ERR value is out of range, must be positive"),
+            ("ZPOPMIN s 1 2", "(error) ERR syntax error"),
+        ]);
+    }
+}

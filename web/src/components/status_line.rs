@@ -1,0 +1,109 @@
+//! The status line: the shown event in one sentence, as an ARIA live region, and the "Why?" button.
+
+use std::rc::Rc;
+
+use hashslot_core::sim::step;
+use hashslot_core::view::Told;
+use hashslot_core::view::scene::{MessageKind, Party};
+use yew::prelude::*;
+
+use crate::lab::{Ask, Shown};
+use crate::lab_client::use_asker;
+use crate::model::Action;
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub shown: Option<Rc<Shown>>,
+    /// An error message; shown instead of the event.
+    pub trouble: Option<AttrValue>,
+    /// A one-off message; shown instead of the event.
+    pub note: Option<AttrValue>,
+    /// Whether a request has been pending for a noticeable time.
+    pub is_busy: bool,
+    /// The progress message while a cluster is forming.
+    pub forming: Option<AttrValue>,
+}
+
+#[component]
+pub fn Says(props: &Props) -> Html {
+    let asker = use_asker();
+    let told = props.shown.as_deref().and_then(sentence);
+    let (tone, sentence) = match (&props.trouble, &props.forming, &props.note, told) {
+        (Some(trouble), ..) => ("alarm", trouble.clone()),
+        (None, Some(how_far), ..) => ("note", how_far.clone()),
+        (None, None, Some(note), _) => ("note", note.clone()),
+        (None, None, None, Some(told)) => ("news", told.into()),
+        (None, None, None, None) => ("quiet", "Nothing has happened yet.".into()),
+    };
+    let position = props.shown.as_ref().and_then(|it| Some(it.now.as_ref()?.position));
+    let why = asker.clone();
+    let on_click = move |_: MouseEvent| {
+        if let Some(position) = position {
+            why.look(Ask::Why { position });
+        }
+    };
+    let stopper = asker.clone();
+    let on_stop = move |_: MouseEvent| stopper.stop();
+    let on_terminal = move |_: MouseEvent| asker.tell(Action::ToggleTerminal);
+    html! {
+        <div class={classes!("says", tone)}>
+            <p id="says" role="status" aria-live="polite" title={sentence.clone()}>
+                { sentence }
+            </p>
+            if props.is_busy || props.forming.is_some() {
+                if props.forming.is_none() {
+                    <span class="busy" role="status">{ "Still computing ..." }</span>
+                }
+                <button id="stop" type="button" onclick={on_stop}>{ "Stop" }</button>
+            }
+            <button id="why" type="button" onclick={on_click} hidden={position.is_none()}>
+                { "Why?" }
+            </button>
+            <button id="terminal-button" type="button" title="Terminal (`)" aria-label="Terminal"
+                onclick={on_terminal}><span>{ "Terminal" }</span></button>
+        </div>
+    }
+}
+
+/// The sentence for the shown event. A redirect is explained rather than quoted.
+fn sentence(shown: &Shown) -> Option<String> {
+    let told = shown.now.as_ref()?;
+    let redirect = shown
+        .scene
+        .messages
+        .last()
+        .filter(|it| it.kind == MessageKind::Redirect && it.position == told.position);
+    let explained = redirect.and_then(|message| {
+        let Party::Node(node) = message.from else { return None };
+        let [word, slot, address] = message.text.split(' ').collect::<Vec<_>>()[..] else {
+            return None;
+        };
+        let target = address.strip_prefix("127.0.0.1:").unwrap_or(address);
+        Some(match word {
+            "ASK" => format!(
+                "Slot {slot} is moving, and {node} does not have this key. \
+                 It says: ask {target}, this once."
+            ),
+            _ => format!("{node} does not serve slot {slot}, so it sends the client to {target}."),
+        })
+    });
+    let explained = explained.or_else(|| summary(shown, told));
+    // The stage shows the unnamed clients of all prompts as one.
+    let is_unnamed = told.node == "cli" || told.node.starts_with("client of ");
+    let rest = told
+        .text
+        .strip_prefix(&told.node)
+        .filter(|_| is_unnamed || told.node == step::Party::OUTSIDE);
+    explained.or_else(|| {
+        Some(rest.map_or_else(|| told.text.clone(), |rest| format!("The client{rest}")))
+    })
+}
+
+/// Shortens a long reply to its label on the stage. The lesson and the terminal print it in full.
+fn summary(shown: &Shown, told: &Told) -> Option<String> {
+    const QUOTED_MAX: usize = 100;
+    let message = shown.scene.messages.last().filter(|it| it.position == told.position)?;
+    let Party::Node(node) = message.from else { return None };
+    (message.kind == MessageKind::Reply && told.text.len() > QUOTED_MAX)
+        .then(|| format!("{node} answers: {}", message.text))
+}
