@@ -9,7 +9,6 @@ mod cluster;
 #[doc(hidden)]
 pub mod compat;
 mod io;
-mod quiescence;
 mod sentinel;
 mod sentinel_view;
 mod server;
@@ -240,6 +239,11 @@ impl Node {
             }
             None => self.server.before_sleep(&mut Alone::of(&self.server)),
         }
+    }
+
+    /// The node's RNG, for sampling on its behalf during fast-forward.
+    pub fn dice_mut(&mut self) -> &mut Dice {
+        self.server.dice()
     }
 
     /// Forces the next random choice of this kind to be `value`.

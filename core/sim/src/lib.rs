@@ -7,9 +7,8 @@
 //! A world is a value. Cloning is cheap because actors and connections are copy-on-write; rewinding
 //! means replaying from an earlier clone.
 //!
-//! A world also evaluates conditions, checks invariants and hazards, fast-forwards quiescent
-//! periods, and accepts connections from external clients. A `Session` adds history, rewinding and
-//! branches.
+//! A world also evaluates conditions, checks invariants and hazards, and accepts connections from
+//! external clients. A [`Session`] adds history, rewinding and branches.
 
 pub mod actor;
 pub mod bootstrap;

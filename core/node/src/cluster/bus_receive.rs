@@ -4,8 +4,6 @@
 //! its epochs and offset are applied. A PING or MEET is answered at once on the same link, before
 //! the rest is processed. Then follow handshake, address, pong, role, slots, epoch collision and
 //! gossip.
-//!
-//! `has_news` mirrors these checks for fast-forward, and must be kept in sync with them.
 
 use std::net::Ipv4Addr;
 

@@ -11,8 +11,6 @@
 //!    cluster state is recomputed if something changed or the state is fail.
 //!
 //! The replication cron runs separately, once a second.
-//!
-//! During fast-forward, the world performs the pings of rules 2 and 3.
 
 use hashslot_base::Dice;
 

@@ -26,6 +26,8 @@ mod before_sleep;
 mod bus_links;
 mod bus_receive;
 mod commands;
+#[path = "../compat/cluster.rs"]
+mod compat;
 mod cron;
 mod election;
 mod endpoint;
@@ -37,7 +39,6 @@ mod introspection;
 mod manual_failover;
 mod nodes_conf;
 mod peers;
-mod quiescence;
 mod redirect;
 mod replica_migration;
 mod set_slot;
@@ -61,12 +62,12 @@ use crate::io::fact::{Fact, ReplicaReason};
 use crate::server::{Additions, Asked, Heard, Mode, Profile, Reach, Server};
 
 pub use commands::{specs, specs_of};
+pub use compat::{Exchanged, Round, Times};
 pub use cron::draw_oldest;
 pub use epoch::Epochs;
 pub use gossip::{Drawn, draw_told};
 pub use nodes_conf::{Beginning, Corrupt, Durable};
 pub use peers::{Open, PeerIdx};
-pub use quiescence::{Exchanged, Round, Times};
 pub use view::{Belief, Linked, Opinion, Role};
 
 use atomic_slot_migration::Jobs;

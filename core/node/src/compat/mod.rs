@@ -3,6 +3,8 @@
 
 #![allow(deprecated, missing_docs)]
 
+mod node;
+
 use hashslot_base::{ConnId, NodeId};
 
 use crate::cluster::{Epochs, Times};

@@ -123,7 +123,6 @@ impl World {
             world_count: 0,
             digest: Digest::new(),
             watch: Default::default(),
-            lulls: Default::default(),
             origin: Time::ZERO,
             scratch: Scratch::default(),
             outbox: Default::default(),
@@ -353,7 +352,7 @@ impl World {
 
     fn forming(&self) -> Forming {
         let nodes = self.setup.nodes();
-        let known = |node: &Node| node.known().len().min(usize::from(nodes));
+        let known = |node: &Node| node.beliefs().count().min(usize::from(nodes));
         let pairs: usize = self.servers().map(|(_, _, server)| known(&server.node)).sum();
         match (pairs / usize::from(nodes).max(1)) as u16 {
             known if known < nodes => Forming::Joining { known, nodes },

@@ -75,11 +75,6 @@ impl World {
         &self.watch.hazards
     }
 
-    /// Returns whether no node may still be serving slots that a new master has taken.
-    pub(super) fn is_nobody_outranked(&self) -> bool {
-        self.watch.seats.iter().all(|seat| seat.outranked_by.is_none())
-    }
-
     /// Checks that all running nodes agree on slots, roles and epochs.
     pub fn agreement(&self) -> Result<(), Disagreement> {
         self.agreement_but_for(&SlotSet::default())

@@ -6,14 +6,14 @@
 use std::net::SocketAddrV4;
 use std::ops::{Deref, DerefMut};
 
-use hashslot_base::{ActorId, ConnId, NodeId, SlotSet};
+use hashslot_base::{ActorId, ConnId, NodeId, SlotSet, Span};
 use hashslot_node::Node;
 use hashslot_store::Keyspace;
 
 use crate::actor::{Busy, Unfinished};
 use crate::network::Network;
 use crate::network::pipe::Segment;
-use crate::{Event, Level, Session, Trace};
+use crate::{Event, Level, Session, Trace, World};
 
 #[doc(hidden)]
 impl Session {
@@ -108,5 +108,13 @@ impl<'a> Master<'a> {
             slots: node.own_slots(),
             keyspace: node.keyspace(),
         })
+    }
+}
+
+#[doc(hidden)]
+impl World {
+    #[deprecated(note = "always zero: the nodes exchange every heartbeat")]
+    pub fn time_in_lulls(&self) -> Span {
+        Span::ZERO
     }
 }

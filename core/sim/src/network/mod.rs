@@ -8,11 +8,12 @@
 //! hosts are joined by paths that may be cut or slow. This module combines them: sending, closing,
 //! delivery, and the effect of path, process and machine faults on connections.
 
+#[path = "../compat/network.rs"]
+mod compat;
 pub mod connection;
 mod handshake;
 pub mod paths;
 pub mod pipe;
-mod quiescent;
 pub mod slab;
 
 use std::collections::VecDeque;

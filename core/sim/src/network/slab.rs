@@ -4,7 +4,6 @@
 //! dozen segments in flight at a time. A queue per direction would cost half a gigabyte while
 //! empty. Instead all directions share one slab: each is a singly linked list with head and tail
 //! indices. Freed entries are reused first, so a fault-free network keeps reusing the same few.
-//! Fast-forward stores its heartbeats in such a slab too.
 
 /// A FIFO list of segments stored in a [`Yard`].
 #[derive(Clone, Copy, Debug, Default)]

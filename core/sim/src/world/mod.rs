@@ -6,7 +6,6 @@ mod busy;
 pub(crate) mod effects;
 mod evaluate;
 mod event_loop;
-pub(crate) mod lull;
 mod reseed;
 mod run;
 #[cfg(test)]
@@ -25,7 +24,6 @@ use crate::scheduler::Queue;
 use crate::step::{ClientName, Port};
 use crate::{Client, Setup, Workload};
 use effects::Scratch;
-use lull::Lulls;
 
 /// The state of a simulation at one instant: actors, network and event queue.
 #[derive(Clone, Debug)]
@@ -46,7 +44,6 @@ pub struct World {
     pub(crate) world_count: u64,
     pub(crate) digest: Digest,
     pub(crate) watch: Watch,
-    pub(crate) lulls: Lulls,
     /// The time at which the cluster finished forming; displayed times are relative to it.
     pub(crate) origin: Time,
     pub(crate) scratch: Scratch,

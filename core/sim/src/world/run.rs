@@ -32,9 +32,7 @@ impl World {
     /// Dispatches all entries due up to and including `time`, then advances the clock to `time`.
     pub fn run_until(&mut self, time: Time, trace: &mut Trace) {
         while self.next_at().is_some_and(|next| next <= time) {
-            if !self.pass_lull(time, trace) {
-                self.step_once(trace);
-            }
+            self.step_once(trace);
         }
         self.queue.advance(time);
     }

@@ -1,6 +1,6 @@
 //! How many bus messages of each kind were sent and received, as CLUSTER INFO prints them.
 
-use crate::cluster::quiescence::Exchanged;
+use crate::cluster::compat::Exchanged;
 use crate::io::bus_message::Kind;
 
 /// One counter per bus message type, indexed by `Kind`.

@@ -1,10 +1,6 @@
-//! Quiescence: support for fast-forwarding a node that only exchanges heartbeats.
-//!
-//! An idle cluster produces most of a run's messages. While all nodes are quiescent and no header
-//! carries new information, a heartbeat only updates a few timestamps in the tables of its two
-//! nodes. The world can then track these timestamps itself and skip the messages. This module
-//! reports whether a node is quiescent, and exports and restores its timestamps. It checks,
-//! condition by condition, that each protocol rule would ignore such a heartbeat.
+//! The cluster side of the deprecated heartbeat methods of `Node`; it needs private fields.
+
+#![allow(deprecated, missing_docs)]
 
 use std::sync::Arc;
 

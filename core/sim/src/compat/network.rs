@@ -1,8 +1,6 @@
-//! The network's support for fast-forwarding.
-//!
-//! While nothing is in flight and no path is cut, slow or filtered, a segment's delay depends only
-//! on its path, so arrival times can be computed without the connections. Afterwards each pipe's
-//! state is rebuilt from the last segment that passed through it.
+//! Deprecated `Network` methods that let a caller carry heartbeats; they need private fields.
+
+#![allow(deprecated, missing_docs)]
 
 use hashslot_base::{ActorId, ConnId, Time};
 use hashslot_node::Service;
@@ -13,15 +11,18 @@ use crate::network::connection::{End, EndState, Place, Side};
 use crate::network::paths::Delay;
 use crate::scheduler::{Due, NetDue, Queue};
 
+#[doc(hidden)]
 impl Network {
     /// Returns the delay between any two nodes; `None` if a segment is in flight or the network has
     /// a fault.
+    #[deprecated(note = "internal to the simulator")]
     pub fn calm_delay(&self) -> Option<Delay> {
         if self.yard.is_empty() { self.paths.calm_delay() } else { None }
     }
 
     /// Returns the acceptor of a bus link and its connection ID, if the link is open and idle in
     /// both directions.
+    #[deprecated(note = "internal to the simulator")]
     pub fn calm_link(&self, opener: ActorId, conn: ConnId, now: Time) -> Option<(ActorId, ConnId)> {
         let table = &self.tables[usize::from(opener.0)];
         let place = table.held(conn).filter(|place| place.side == Side::Opener)?;
@@ -33,6 +34,7 @@ impl Network {
 
     /// Returns whether `due` is a stale timer that will do nothing. It stays stale while nothing is
     /// in flight and no connection is opened.
+    #[deprecated(note = "internal to the simulator")]
     pub fn is_void(&self, due: NetDue) -> bool {
         match due {
             NetDue::Flush(place) | NetDue::Retry(place) => {
@@ -52,6 +54,7 @@ impl Network {
 
     /// Returns the actor that `due` may cause to act; `None` for handshake events and removed
     /// connections.
+    #[deprecated(note = "internal to the simulator")]
     pub fn acts_on(&self, due: NetDue) -> Option<ActorId> {
         let place = match due {
             NetDue::Arrives(place) => place.across(),
@@ -66,6 +69,7 @@ impl Network {
 
     /// Updates a link after fast-forward, given the last heartbeat sent by its opener (`there`) and
     /// by its acceptor (`back`).
+    #[deprecated(note = "internal to the simulator")]
     pub fn resume_link(
         &mut self,
         (opener, conn): (ActorId, ConnId),
@@ -82,6 +86,7 @@ impl Network {
 
     /// Puts a segment that is still in flight after fast-forward back on its connection and
     /// schedules its arrival.
+    #[deprecated(note = "internal to the simulator")]
     pub fn put_on_way(
         &mut self,
         (from, conn): (ActorId, ConnId),
