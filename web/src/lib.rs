@@ -7,9 +7,9 @@
 //! show a cluster that a server runs for real clients.
 //!
 //! ```text
-//! page: components -> app -> carrier  ==requests==>  worker -> lab: worker
-//!       components <- app <- carrier  <==answers===  worker <- lab
-//!                                     <=WebSocket=>  lab: server
+//! components -> app -> transport ==requests===> worker -> Lab
+//! components <- app <- transport <==responses== worker <- Lab
+//!                                <==WebSocket=> server -> Lab
 //! ```
 //!
 //! The UI contains no Redis logic: it sends the user's requests and renders the responses. The

@@ -1,14 +1,5 @@
 //! Studies: analyses of a whole run or of many runs, shared by the web app and the CLI.
 //!
-//! | file | question |
-//! |---|---|
-//! | `search` | which short run loses a write? |
-//! | `sweep` | what does a failure cost, for each value of a setting? |
-//! | `odds` | how likely was it, and when was it too late? |
-//! | `compare` | what happens in the same run with another setting? |
-//! | `diagram` | who told whom what, and what can have caused what? |
-//! | `export`, `deploy` | the run, and its cluster, as files for other programs |
-//!
 //! A study is divided into jobs that can run in parallel. It starts either from a saved run, or
 //! from a cluster specification on which it plays its own runs.
 

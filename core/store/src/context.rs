@@ -5,7 +5,6 @@ use hashslot_base::{Dice, Time};
 
 use crate::keyspace::Expiry;
 use crate::keyspace::access::Uses;
-use crate::outcome::{Outcome, delete};
 use crate::{Args, Classes, Dialect, Group, KeyEvent, Sizes};
 
 /// The replication role in which a command runs, which decides how expired keys are treated.
@@ -142,22 +141,5 @@ impl Context {
             Role::Master => expiry.millis() <= self.now_ms(),
             Role::Replica | Role::Applying => false,
         }
-    }
-
-    /// Prepends the deletions of expired keys and hash fields to what `outcome` propagates.
-    pub(super) fn precede_with_expired(&mut self, mut outcome: Outcome) -> Outcome {
-        if !self.expired_fields.is_empty() {
-            let (deletes, keys): (Vec<_>, Vec<_>) =
-                std::mem::take(&mut self.expired_fields).into_iter().unzip();
-            outcome.propagate.splice(0..0, deletes);
-            outcome.touched.splice(0..0, keys);
-        }
-        if !self.expired.is_empty() {
-            let expired = std::mem::take(&mut self.expired);
-            let deletes = expired.iter().map(delete);
-            outcome.propagate.splice(0..0, deletes);
-            outcome.touched.splice(0..0, expired);
-        }
-        outcome
     }
 }

@@ -1,26 +1,18 @@
 //! Command execution on one server: from arguments to an [`Outcome`].
 //!
-//! The rule (Redis 7.0, `server.c: processCommand`, `call`; `db.c: expireIfNeeded`): every key
-//! lookup first checks whether the key has expired.
-//! 1. A key that has not expired exists.
-//! 2. For commands from the replication stream no key is expired: the master decides, and sends
-//!    DEL.
-//! 3. A replica reads an expired key as missing and keeps it.
-//! 4. A master deletes it and propagates DEL, before anything the command itself propagates.
-//!
-//! If a command propagates more than one command, they are wrapped in MULTI/EXEC, unless it may
-//! touch arbitrary keys.
+//! The rule (Redis 7.0, `server.c: processCommand`, `call`): every key lookup first checks whether
+//! the key has expired. If a command propagates more than one command, they are wrapped in
+//! MULTI/EXEC, unless it may touch arbitrary keys.
 
 use bytes::{Bytes, BytesMut};
 
 use crate::command::row_of;
 use crate::keyspace::Keyspace;
 use crate::keyspace::access::{Used, Uses};
-use crate::types::hash::ttl::expire_fields;
 use crate::value::{Held, Value};
 use crate::{
-    Args, Classes, Context, Flags, Group, KeySpec, Outcome, Reply, Role, Row, Seen, Spec, row,
-    rows, unknown_command, unknown_subcommand,
+    Args, Classes, Context, Flags, KeySpec, Outcome, Reply, Row, Seen, Spec, row, rows,
+    unknown_command, unknown_subcommand,
 };
 
 /// A command being executed: its arguments and the state it runs on.
@@ -71,29 +63,6 @@ impl Call<'_> {
                 Reads::First => hits + misses == 1,
                 Reads::Nothing => false,
             }
-    }
-
-    /// Applies lazy expiry to `key` and returns its LRU/LFU data if it still exists.
-    fn find(&mut self, key: &[u8]) -> Option<Used> {
-        if self.keyspace.hash_with_due_fields(self.context.now).is_some() {
-            expire_fields(self.keyspace, self.context);
-        }
-        let (used, expiry) = self.keyspace.peek(key)?;
-        if expiry.is_none_or(|expiry| !expiry.is_past(self.context.now)) {
-            return Some(used);
-        }
-        match self.context.role {
-            Role::Applying => Some(used),
-            Role::Replica => None,
-            Role::Master => {
-                self.remove(key);
-                let key = Bytes::copy_from_slice(key);
-                self.notify(Classes::EXPIRED, "expired", &key);
-                self.context.expired.push(key);
-                self.context.seen.expired += 1;
-                None
-            }
-        }
     }
 
     /// Returns the value of `key`, after lazy expiry.
@@ -305,23 +274,6 @@ fn unknown(args: &[Bytes]) -> Reply {
     Spec { name, ..Spec::BLANK }.wrong_arity()
 }
 
-/// Runs one active expiry cycle (ten per second in Redis): on a master, deletes up to `budget`
-/// expired keys, earliest expiry first.
-///
-/// Redis (7.0, `expire.c: activeExpireCycle`) samples keys at random and stops when few of them are
-/// expired, so keys may linger a little longer there; we go in expiry order. The DELs are
-/// propagated one by one, never as a transaction.
-pub fn active_expire(keyspace: &mut Keyspace, context: &mut Context, budget: usize) -> Outcome {
-    if context.role == Role::Master {
-        expire_fields(keyspace, context);
-        let expired = keyspace.drop_expired(context.now, budget);
-        expired.iter().for_each(|key| context.tell(Classes::EXPIRED, "expired", key));
-        context.ready.extend(expired.iter().map(|key| (Group::Stream, key.clone())));
-        context.expired = expired;
-    }
-    context.precede_with_expired(Reply::Null.into())
-}
-
 #[cfg(test)]
 mod tests {
     use hashslot_base::Time;
@@ -329,6 +281,7 @@ mod tests {
     use super::*;
     use crate::test_server::Server;
     use crate::{Expiry, KeyEvent};
+    use crate::{Role, active_expire};
 
     #[test]
     fn a_call_is_checked_before_it_runs() {

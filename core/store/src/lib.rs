@@ -46,7 +46,8 @@ pub use command::{
 pub use context::{Context, DATABASES, Integers, Role, Seen, Sight};
 pub use debug::{dataset_digest, lengths_line, object_line, value_digest};
 pub use dialect::Dialect;
-pub use execute::{active_expire, counted, execute};
+pub use execute::{counted, execute};
+pub use expire::active_expire;
 pub use function_library::{Abilities, Function, Libraries, Library, codes_of};
 pub use glob::glob_matches;
 pub use keyspace::access::Uses;

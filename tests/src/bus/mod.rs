@@ -5,15 +5,6 @@
 //! handling of stale claims, odd votes or false reports. Here the test controls every other node. A
 //! real node and a simulated one start from the same nodes.conf, the fake peers send the same
 //! arbitrary messages to both, and both must have the same view, nodes.conf and responses.
-//!
-//! | file | concern |
-//! |---|---|
-//! | `wire` | bytes of the bus |
-//! | `script`, `random` | what is said and asked, and with which nodes.conf it begins |
-//! | `side` | what both sides have in common |
-//! | `served`, `lone` | the real server and its false peers; the simulated node |
-//! | `look` | what can be seen of a node |
-//! | `play`, `many` | both, step by step; the shortest script of a difference |
 
 pub mod observe;
 pub mod play;

@@ -1,11 +1,6 @@
 //! `hashslot check HOST:PORT`: audits a cluster against the security checklist.
 //!
 //! Queries every node, and only reads settings. Firewall rules are not visible this way.
-//!
-//! | file | concern |
-//! |---|---|
-//! | `items` | the checklist, as lesson 22 has it, and when an item is open |
-//! | `node` | what a node says of its settings and users |
 
 mod items;
 mod node;

@@ -19,10 +19,10 @@ use crate::server::{Reach, Server};
 
 /// The link on which a message arrived, and the remote IP.
 #[derive(Clone, Copy)]
-struct Via {
-    conn: ConnId,
-    link: Link,
-    from: Ipv4Addr,
+pub(super) struct Via {
+    pub(super) conn: ConnId,
+    pub(super) link: Link,
+    pub(super) from: Ipv4Addr,
 }
 
 impl Member {
@@ -124,63 +124,9 @@ impl Member {
         self.forget_with(&message.header, server);
     }
 
-    /// Sets this node's own IP from the local address of an inbound link: on MEET, or on PING if it
-    /// is unknown. Skipped if an IP is announced.
-    fn learn_own_address(&mut self, via: Via, kind: Kind, server: &mut Server) {
-        let Link::FromPeer { at, .. } = via.link else { return };
-        if self.announces_ip(server) {
-            return;
-        }
-        let known = self.peers.me().addr.ip;
-        if (kind == Kind::Meet || known.is_unspecified()) && known != at {
-            self.peers[MYSELF].addr.ip = at;
-            server.out().note(Fact::Logged(Notice::OwnAddress { ip: at }));
-            self.todo.save = true;
-        }
-    }
-
-    /// Handles a MEET from an unknown node by starting a handshake with it.
-    fn meet_back(&mut self, via: Via, header: &Header, server: &mut Server) {
-        let ip = if header.addr.ip.is_unspecified() { via.from } else { header.addr.ip };
-        let addr = Addr { ip, ..header.addr };
-        let id = NodeId::random(server.dice());
-        self.add_peer(id, addr, Flags::HANDSHAKE, server);
-        server.out().note(Fact::HandshakeStarted { with: addr });
-        self.todo.save = true;
-    }
-
-    /// Checks the sender id of a message on an outbound link: it completes a handshake, or must
-    /// match the known id. Returns whether to continue processing the message.
-    fn know_peer(
-        &mut self,
-        via: Via,
-        peer: PeerIdx,
-        sender: Option<PeerIdx>,
-        header: &Header,
-        server: &mut Server,
-    ) -> bool {
-        if !self.peers[peer].in_handshake() {
-            return self.check_name(via.conn, peer, header, server);
-        }
-        if let Some(known) = sender {
-            server.out().note(Fact::Logged(Notice::KnownAlready { peer: self.peers[known].id }));
-            self.update_address(via, known, header, server);
-            self.delete_peer(peer, server);
-            return false;
-        }
-        self.peers.rename(peer, header.sender);
-        let role = if header.flags.any(Flags::MASTER) { Flags::MASTER } else { Flags::REPLICA };
-        let flags = &mut self.peers[peer].flags;
-        *flags = flags.without(Flags::HANDSHAKE).with(role);
-        server.out().note(Fact::PeerLearned { peer: header.sender, from: None });
-        self.todo.save = true;
-        // The sender was unknown when this message arrived, so only its pong is processed.
-        true
-    }
-
     /// Returns whether the sender id matches the link's peer. If not, flags the peer NOADDR and
     /// closes the link.
-    fn check_name(
+    pub(super) fn check_name(
         &mut self,
         conn: ConnId,
         peer: PeerIdx,
@@ -201,7 +147,13 @@ impl Member {
 
     /// Updates a known sender's address from its header, unless the message came on the outbound
     /// link to it (`nodeUpdateAddressIfNeeded`).
-    fn update_address(&mut self, via: Via, sender: PeerIdx, header: &Header, server: &mut Server) {
+    pub(super) fn update_address(
+        &mut self,
+        via: Via,
+        sender: PeerIdx,
+        header: &Header,
+        server: &mut Server,
+    ) {
         let is_own_link = matches!(via.link, Link::ToPeer { peer, .. } if peer == sender);
         if is_own_link || sender == MYSELF {
             return;

@@ -3,22 +3,6 @@
 //! A node's view comes only from the messages that it received. Keys, clients and the clock belong
 //! to its server, which the cluster state instructs to replicate a master, delete keys or pause
 //! writes.
-//!
-//! | file | concern |
-//! |---|---|
-//! | `peers` | whom it knows, who owns which slot, who follows and who doubts whom |
-//! | `links`, `receive`, `tick`, `todo` | connections, the order of effects, the timer |
-//! | `gossip`, `failure` | telling and judging others |
-//! | `epoch`, `ownership`, `redirect` | whose claim counts, and where clients are sent |
-//! | `shard`, `election`, `vote` | succession |
-//! | `manual_failover`, `replica_migration` | succession by command; who goes to a bare master |
-//! | `state` | serving or not |
-//! | `endpoint` | announced addresses and hostnames |
-//! | `transfer` | slots that move as a whole |
-//! | `commands`, `assign`, `set_slot`, `membership`, `report` | CLUSTER |
-//! | `verify`, `conf` | what a start finds: keys, and nodes.conf |
-//! | `calm` | whether it would only exchange heartbeats |
-//! | `view` | what others may see of it |
 
 mod add_slots;
 mod atomic_slot_migration;
@@ -37,6 +21,7 @@ mod forget_reset;
 mod gossip;
 mod introspection;
 mod manual_failover;
+mod meet;
 mod nodes_conf;
 mod peers;
 mod redirect;
@@ -54,7 +39,7 @@ mod vote;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use hashslot_base::{Addr, ConnId, NodeId};
+use hashslot_base::ConnId;
 use hashslot_store::{Reply, Role as Part, Spec};
 
 use crate::io::bus_message::{Body, Header, Kind, Publication};
@@ -77,7 +62,7 @@ use election::Election;
 use forget_reset::Blacklist;
 use introspection::Counters;
 use manual_failover::ManualFailover;
-use peers::{Flags, MYSELF, OpenSlots, Peers, SlotTable};
+use peers::{MYSELF, OpenSlots, Peers, SlotTable};
 use replica_migration::Migration;
 use state::ClusterState;
 
@@ -152,18 +137,6 @@ impl Member {
     fn take_part(&mut self, part: Part, server: &mut Server) {
         self.peers[MYSELF].set_role(part);
         server.set_role(part);
-    }
-
-    /// Starts a handshake with the node at `addr` (`clusterStartHandshake`), unless one is already
-    /// in progress.
-    fn start_handshake(&mut self, addr: Addr, server: &mut Server) {
-        let mut known = self.peers.indices().iter().map(|&index| &self.peers[index]);
-        if known.any(|peer| peer.in_handshake() && peer.addr == addr) {
-            return;
-        }
-        let id = NodeId::random(server.dice());
-        self.add_peer(id, addr, Flags::HANDSHAKE.with(Flags::MEET), server);
-        server.out().note(Fact::HandshakeStarted { with: addr });
     }
 
     /// Makes this node a replica of `master` (`clusterSetMaster`).

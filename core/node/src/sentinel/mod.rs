@@ -3,15 +3,6 @@
 //! The problem: standalone servers do not monitor each other, so no replica takes over by itself.
 //! The idea: separate processes do it, as ordinary clients. They poll with PING and INFO, discover
 //! each other through a Pub/Sub channel on the servers, and elect a leader, which sends REPLICAOF.
-//!
-//! | file | concern |
-//! |---|---|
-//! | `group` | one master with its replicas and the other Sentinels: all decisions |
-//! | `instance` | one of these: its connections, its pings, what it has reported |
-//! | `settings` | what SENTINEL SET changes |
-//! | `tilt` | a Sentinel that cannot trust its clock |
-//! | `myself` | its id and epoch, and how it tells what it notices |
-//! | `commands`, `mode` | what clients may ask |
 
 mod commands;
 mod context;

@@ -2,28 +2,6 @@
 //!
 //! The server accepts clients, checks and executes their commands, and propagates writes to
 //! replicas and to disk. Everything that involves other cluster nodes is delegated to its `Mode`.
-//!
-//! | file | concern |
-//! |---|---|
-//! | `mode` | the questions that it asks of its part in a cluster |
-//! | `connection`, `client`, `address`, `login` | connections, and who is behind them |
-//! | `acl` | users, and what each of them may do |
-//! | `call`, `transaction`, `watch` | the way of a call, and of several together |
-//! | `pause`, `blocked`, `wait`, `await_keys` | calls that wait |
-//! | `commands` | the table of commands, and those that need few words |
-//! | `client_list`, `monitor`, `slow_log` | clients that look at clients |
-//! | `tracking` | clients that keep values, and hear when these change |
-//! | `script` | scripts in Lua |
-//! | `pubsub` | channels and messages |
-//! | `follow_master` | a replica: it copies its master |
-//! | `feed_replicas`, `snapshot`, `replication` | a master: replicas, stream of writes, backlog |
-//! | `move_keys`, `migrate` | MIGRATE: keys that leave for another server |
-//! | `whole_slots` | keys that leave with their slots |
-//! | `persistence` | what survives |
-//! | `config`, `process`, `info` | settings, and what it says of itself |
-//! | `latency` | how long calls take, and what held the process up |
-//! | `memory` | what takes how much, the limit, and which keys go |
-//! | `debug` | disturbing it |
 
 mod acl;
 mod address;
@@ -34,6 +12,7 @@ mod client_pause;
 mod commands;
 mod config;
 mod connection;
+mod cron;
 mod debug;
 mod dispatch;
 mod info;
@@ -61,7 +40,7 @@ use hashslot_store::{Keyspace, Role, Weighs};
 
 use crate::io::fact::Fact;
 use crate::io::notice::{LoadedFrom, Notice};
-use crate::io::{Effect, Effects, Input, Packet};
+use crate::io::{Effects, Input, Packet};
 
 pub use address::ip_text;
 pub use client::{Asking, Client, Reads};
@@ -91,7 +70,7 @@ use client_pause::Pauses;
 use connection::{Conn, Outbox};
 use debug::keys::ActiveExpire;
 use latency::Latency;
-use memory::evict::{self, Evictions};
+use memory::evict::Evictions;
 use migrate::Migrations;
 use persistence::Disk;
 use process::Process;
@@ -266,48 +245,6 @@ impl Server {
         }
         self.log(Notice::Ready);
         replicaof::resume_role(self);
-    }
-
-    /// Runs the periodic tasks, ten times a second (`serverCron`).
-    pub fn tick(&mut self) {
-        self.ticks += 1;
-        self.stats.sample(self.now_ms());
-        self.expire_keys();
-        tracking::hold_to_limit(self);
-        self.persist();
-        self.check_pause();
-        if self.is_new_second() {
-            self.source_round();
-            self.sink_round();
-            self.close_unused_targets();
-            self.close_idle_clients();
-        }
-    }
-
-    /// Whether the once-a-second tasks are due in this cron run.
-    pub fn is_new_second(&self) -> bool {
-        self.ticks.is_multiple_of(TICKS_PER_SECOND)
-    }
-
-    /// Serves unblocked clients and flushes replies at the end of an event loop iteration
-    /// (`beforeSleep`).
-    pub fn before_sleep(&mut self, mode: &mut dyn Mode) {
-        if self.scripts.are_busy() {
-            return self.flush_clients();
-        }
-        evict::follow_limit(self);
-        failover::advance_swap(self);
-        self.settle_waits();
-        self.serve_ready_keys();
-        self.serve_woken_clients(mode);
-        if !self.check_pause() {
-            self.ask_for_acks();
-        }
-        tracking::tell_of_prefixes(self);
-        self.flush_clients();
-        if let Some((conn, span)) = self.waits_for.take() {
-            self.out.push(Effect::Busy { span, awaits: Some(conn) });
-        }
     }
 
     fn on_link_end(&mut self, mode: &mut dyn Mode, conn: ConnId, refused: Refused) {

@@ -1,23 +1,14 @@
-//! Creating a world and forming its cluster.
-//!
-//! The cluster forms through the real protocol, from the commands that `redis-cli --cluster create`
-//! would send (Redis 7.0, `redis-cli.c: clusterManagerCommandCreate`): slots for the masters, a
-//! config epoch for each node, MEET from every node to the first, and REPLICATE once all know each
-//! other. Replicas are assigned to masters round-robin. Formation ends when all replicas are
-//! connected and every node knows their offsets. In a large cluster that would take many minutes,
-//! because gossip refreshes pong times and so makes direct pings rare; there it is enough that all
-//! replicas are connected.
+//! Creating a world: its [`Setup`] and its servers.
 
+mod create_cluster;
 pub mod progress;
 pub mod sentinels;
 
 use std::sync::Arc;
 
 use bytes::{Bytes, BytesMut};
-use hashslot_base::{ActorId, Addr, ConnId, Digest, EventId, SLOT_COUNT, Span, Time};
-use hashslot_node::{
-    Config, Effect, Health, Input, Linked, Node, Opinion, Packet, Profile, Role, Service, Version,
-};
+use hashslot_base::{ActorId, Addr, ConnId, Digest, EventId, Span, Time};
+use hashslot_node::{Config, Effect, Input, Node, Packet, Profile, Service, Version};
 use hashslot_store::{Reply, decode_reply, encode_call};
 
 use crate::World;
@@ -30,6 +21,7 @@ use crate::scheduler::{Due, Queue};
 use crate::step::Port;
 use crate::trace::{Level, Trace};
 use crate::world::effects::{By, Scratch};
+pub use create_cluster::slots_of;
 use progress::Forming;
 
 /// The ID of the internal connection on which the world sends commands to a node.
@@ -37,13 +29,6 @@ const HAND: ConnId = ConnId(u32::MAX);
 /// The window over which the first ticks of new nodes are spread, so that their once-a-second work
 /// is not in phase.
 const STARTS_WITHIN: Span = Span::from_secs(1);
-/// The timeout for cluster formation.
-const FORMATION_MAX: Span = Span::from_secs(300);
-/// The node count above which formation does not wait for offsets to propagate.
-const LARGE: u16 = 100;
-const POLL: Span = Span::from_millis(100);
-/// The number of progress reports per polling interval.
-const TOLD: u64 = 5;
 /// The initial uptime of empty nodes: beyond the two seconds after startup in which a node does not
 /// evaluate its slots (Redis 7.0, `cluster.c: clusterUpdateState`).
 const UP_SINCE: Span = Span::from_secs(4);
@@ -164,34 +149,6 @@ impl World {
         is_ready.then_some(world)
     }
 
-    /// Forms the cluster. Returns false on timeout.
-    fn form(&mut self, trace: &mut Trace) -> bool {
-        progress::tell(|| self.forming());
-        self.found_cluster(trace);
-        if !self.form_until(trace, World::all_have_joined) {
-            return false;
-        }
-        self.attach_replicas(trace);
-        self.form_until(trace, World::all_are_in_step)
-    }
-
-    /// Forms the Sentinel topology. Returns false on timeout.
-    fn form_with_sentinels(&mut self, trace: &mut Trace) -> bool {
-        let limit = self.now() + FORMATION_MAX;
-        self.run_for(STARTS_WITHIN, trace);
-        for round in sentinels::founding(&self.setup, "127.0.0.1") {
-            for (port, words) in &round.orders {
-                let node = self.find(*port).expect("all nodes of the setup were started");
-                self.found(node, &words.iter().map(String::as_str).collect::<Vec<_>>(), trace);
-            }
-            while !round.until.iter().all(|it| self.holds(it)) && self.now() < limit {
-                self.run_for(POLL, trace);
-            }
-        }
-        self.run_for(sentinels::LINKED_WITHIN, trace);
-        self.now() < limit
-    }
-
     /// Executes a command on a node over an internal connection, in zero time. Returns null if
     /// there is no immediate reply.
     pub fn command(&mut self, node: ActorId, args: &[&[u8]], trace: &mut Trace) -> Reply {
@@ -307,93 +264,6 @@ impl World {
         answer
     }
 
-    fn found_cluster(&mut self, trace: &mut Trace) {
-        let first = self.setup.first_port.to_string();
-        for index in 0..self.setup.nodes() {
-            let node = ActorId(index);
-            if let Some((from, to)) = slots_of(index, self.setup.masters) {
-                let (from, to) = (from.to_string(), to.to_string());
-                self.found(node, &["CLUSTER", "ADDSLOTSRANGE", &from, &to], trace);
-            }
-            let epoch = (index + 1).to_string();
-            self.found(node, &["CLUSTER", "SET-CONFIG-EPOCH", &epoch], trace);
-        }
-        for index in 1..self.setup.nodes() {
-            self.found(ActorId(index), &["CLUSTER", "MEET", "127.0.0.1", &first], trace);
-        }
-    }
-
-    fn attach_replicas(&mut self, trace: &mut Trace) {
-        let masters = self.setup.masters;
-        for index in masters..self.setup.nodes() {
-            let master = self.server(ActorId((index - masters) % masters));
-            let id = master.expect("masters come first").node.id().to_string();
-            self.found(ActorId(index), &["CLUSTER", "REPLICATE", &id], trace);
-        }
-    }
-
-    fn found(&mut self, node: ActorId, args: &[&str], trace: &mut Trace) {
-        let bytes: Vec<&[u8]> = args.iter().map(|arg| arg.as_bytes()).collect();
-        let reply = self.command(node, &bytes, trace);
-        assert!(reply == Reply::ok(), "{args:?} at {}: {reply:?}", self.name(node));
-    }
-
-    /// Runs until `is_done` holds. Returns false on timeout.
-    fn form_until(&mut self, trace: &mut Trace, is_done: fn(&World) -> bool) -> bool {
-        let limit = self.now() + FORMATION_MAX;
-        while !is_done(self) && self.now() < limit {
-            for _ in 0..TOLD {
-                self.run_for(Span::from_micros(POLL.micros() / TOLD), trace);
-                progress::tell(|| self.forming());
-            }
-        }
-        is_done(self)
-    }
-
-    fn forming(&self) -> Forming {
-        let nodes = self.setup.nodes();
-        let known = |node: &Node| node.beliefs().count().min(usize::from(nodes));
-        let pairs: usize = self.servers().map(|(_, _, server)| known(&server.node)).sum();
-        match (pairs / usize::from(nodes).max(1)) as u16 {
-            known if known < nodes => Forming::Joining { known, nodes },
-            _ => Forming::Settling { nodes },
-        }
-    }
-
-    /// Returns whether every node is linked to every other and knows the owner of every slot.
-    fn all_have_joined(&self) -> bool {
-        let count = usize::from(self.setup.nodes());
-        self.servers().all(|(_, _, server)| {
-            let node = &server.node;
-            let slots: u32 = node.beliefs().map(|belief| u32::from(belief.slots.len())).sum();
-            node.beliefs().count() == count
-                && slots == u32::from(SLOT_COUNT)
-                && node.health() == Health::Ok
-                && node
-                    .beliefs()
-                    .all(|belief| belief.opinion == Opinion::Ok && belief.linked == Linked::Yes)
-        })
-    }
-
-    /// Returns whether all replicas are connected and, except in a large cluster, every node knows
-    /// all roles and offsets.
-    fn all_are_in_step(&self) -> bool {
-        let (masters, nodes) = (self.setup.masters, self.setup.nodes());
-        self.servers().all(|(ActorId(index), _, server)| {
-            let node = &server.node;
-            let follows = index < masters || node.replication().is_connected();
-            node.health() == Health::Ok && follows && (nodes > LARGE || self.knows_all(node))
-        })
-    }
-
-    /// Returns whether a node knows all replicas and has seen every node's replication offset.
-    fn knows_all(&self, node: &Node) -> bool {
-        let replicas = usize::from(self.setup.nodes() - self.setup.masters);
-        let has_offset = self.setup.replicas > 0;
-        (!has_offset || node.beliefs().all(|belief| belief.offset > 0))
-            && node.beliefs().filter(|belief| belief.role != Role::Master).count() == replicas
-    }
-
     /// Replaces a server with its restarted incarnation and starts its timer.
     pub(super) fn replace_server(&mut self, actor: ActorId, mut new: Server) {
         if let Some(server) = self.server_mut(actor) {
@@ -405,35 +275,5 @@ impl World {
             }
         }
         self.start_timer(actor, TICK);
-    }
-}
-
-/// Returns the inclusive slot range that redis-cli assigns to master `index`: equal fractional
-/// shares of 16,384, with ends rounded half away from zero. `None` for a replica's index.
-pub fn slots_of(index: u16, masters: u16) -> Option<(u64, u64)> {
-    if index >= masters {
-        return None;
-    }
-    let count = u64::from(masters);
-    // The rounded last slot of the first `shares` shares.
-    let last = |shares: u64| (2 * shares * u64::from(SLOT_COUNT) + count) / (2 * count) - 1;
-    let index = u64::from(index);
-    let first = if index == 0 { 0 } else { last(index) + 1 };
-    let last = if index + 1 == count { u64::from(SLOT_COUNT) - 1 } else { last(index + 1) };
-    Some((first, last))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn masters_get_the_slots_that_redis_cli_gives_them() {
-        let all = |masters| (0..masters).map(|i| slots_of(i, masters).unwrap()).collect::<Vec<_>>();
-        assert_eq!(all(3), [(0, 5460), (5461, 10922), (10923, 16383)]);
-        assert_eq!(all(4), [(0, 4095), (4096, 8191), (8192, 12287), (12288, 16383)]);
-        let five = [(0, 3276), (3277, 6553), (6554, 9829), (9830, 13106), (13107, 16383)];
-        assert_eq!(all(5), five);
-        assert_eq!(slots_of(3, 3), None);
     }
 }

@@ -6,17 +6,16 @@
 pub(super) mod debug;
 
 use bytes::Bytes;
-use hashslot_base::{Addr, ConnId, NodeId, Slot, slot_of_key};
+use hashslot_base::{ConnId, NodeId, Slot, slot_of_key};
 use hashslot_store::{Flags, Group, Reply, Spec};
 
-use crate::cluster::endpoint::BUS_PORT_DISTANCE;
 use crate::cluster::peers::{MYSELF, PeerIdx};
 use crate::cluster::{
     Member, add_slots, atomic_slot_migration, forget_reset, introspection, manual_failover,
     set_slot,
 };
 use crate::io::fact::{EpochSet, Fact, ReplicaReason};
-use crate::server::{Profile, Server, wrong_subcommand};
+use crate::server::{Profile, Server};
 
 /// The result of a subcommand; `Err` is an error reply.
 pub(super) type Replied = Result<Reply, Reply>;
@@ -142,7 +141,7 @@ static ROWS: &[MemberRow] = &[
     },
     MemberRow {
         spec: spec("cluster|meet", -4, "ip port [cluster-bus-port]", "Greet another node."),
-        run: meet,
+        run: super::meet::meet,
     },
     MemberRow {
         spec: looks_at("cluster|count-failure-reports", "How many others say that a node fails."),
@@ -204,32 +203,6 @@ fn get_keys_in_slot(_: &mut Member, _: ConnId, args: &[Bytes], server: &mut Serv
     };
     let keys = server.keyspace().keys_in_slot(slot, most);
     Ok(Reply::Array(keys.into_iter().map(Reply::Bulk).collect()))
-}
-
-fn meet(member: &mut Member, client: ConnId, args: &[Bytes], server: &mut Server) -> Replied {
-    if args.len() > 5 {
-        return Err(wrong_subcommand(args));
-    }
-    let text =
-        |arg: &Bytes| String::from_utf8_lossy(hashslot_store::c_text(arg, arg.len())).into_owned();
-    let read_port = |arg: &Bytes, which: &str| {
-        let prefix = server.profile().port_prefix;
-        let error = format!("ERR Invalid {prefix}{which} port specified: {}", text(arg));
-        hashslot_store::parse_integer(arg).ok_or(Reply::error(error))
-    };
-    let port = read_port(&args[3], "base")?;
-    let bus_port = match args.get(4) {
-        Some(arg) => read_port(arg, "bus")?,
-        None => port.saturating_add(i64::from(BUS_PORT_DISTANCE)),
-    };
-    let real = |port: i64| u16::try_from(port).ok().filter(|&port| port != 0);
-    let ip = server.ip_from(client, hashslot_store::c_text(&args[2], args[2].len()));
-    let (Some(ip), Some(port), Some(bus_port)) = (ip, real(port), real(bus_port)) else {
-        let (ip, port) = (text(&args[2]), text(&args[3]));
-        return Err(Reply::error(format!("ERR Invalid node address specified: {ip}:{port}")));
-    };
-    member.start_handshake(Addr { ip, port, bus_port }, server);
-    Ok(Reply::ok())
 }
 
 /// Looks up a node by its id argument; the error is the "Unknown node" reply.

@@ -1,14 +1,4 @@
 //! A group: one monitored master, its replicas, and the other Sentinels that monitor it.
-//!
-//! | file | concern |
-//! |---|---|
-//! | `round` | what is done at each tick, and in which order |
-//! | `members`, `hello` | who belongs to the group, and who is its master |
-//! | `roles` | servers that report another role than they should have |
-//! | `quorum` | ODOWN: enough Sentinels think that the master is down |
-//! | `election` | which Sentinel leads a failover |
-//! | `choice`, `failover`, `reconf` | the leader promotes a replica, and the others follow it |
-//! | `describe` | what clients and views see |
 
 mod describe;
 mod election;

@@ -6,15 +6,6 @@
 //! REWRITE persists the users; they are not replicated.
 //!
 //! How we differ: there is no ACL file.
-//!
-//! | file | concern |
-//! |---|---|
-//! | `user`, `selector`, `commands` | what rules say, and what comes of them |
-//! | `describe` | rules that say the same, in words |
-//! | `check`, `log` | whether a call may be made, and who was refused |
-//! | `clients` | clients as users: whom a change cuts off |
-//! | `rows` | the subcommands of ACL |
-//! | `sha256` | the digests of passwords |
 
 mod check;
 pub(super) mod clients;

@@ -11,6 +11,7 @@ use crate::server::Server;
 use crate::server::client::Client;
 use crate::server::client_pause::Kind;
 use crate::server::memory::evict::Room;
+use crate::server::replication::min_replicas::too_few_replicas;
 
 /// A command that is being checked, with its client.
 pub(in crate::server) struct Candidate<'a> {
@@ -76,16 +77,6 @@ fn room_missing(server: &Server, call: &Candidate<'_>) -> Option<Reply> {
 /// Rule 4: rejects a write with NOREPLICAS.
 fn replicas_missing(server: &Server, call: &Candidate<'_>) -> Option<Reply> {
     if call.is_write() { too_few_replicas(server) } else { None }
-}
-
-/// Returns the NOREPLICAS error if a master has too few good replicas
-/// (`replication.c: checkGoodReplicasStatus`).
-fn too_few_replicas(server: &Server) -> Option<Reply> {
-    let (least, lag_s) =
-        (server.config.min_replicas_to_write, server.config.min_replicas_max_lag_s);
-    let needed = !server.is_replica() && least > 0 && lag_s > 0;
-    let missing = needed && server.replication.good_replicas(server.now, lag_s) < least;
-    missing.then(|| Reply::error("NOREPLICAS Not enough good replicas to write."))
 }
 
 /// Rule 5: rejects a write on a read-only replica.

@@ -31,8 +31,7 @@ use super::acl::{self, Lack};
 use super::client::{Call, Client};
 use super::commands::{self, Asked, Command, Run, databases, pubsub};
 use super::connection::Answer;
-use super::debug::keys::ActiveExpire;
-use super::latency::{self, cost};
+use super::latency::cost;
 use super::memory::{evict, lazyfree};
 use super::mode::{Mode, NO_CLUSTER};
 use super::process::stats::Stat;
@@ -340,17 +339,6 @@ impl Server {
         if self.is_replica() || self.pauses.any() { Role::Replica } else { Role::Master }
     }
 
-    /// Queues writes for propagation at the end of the current command (`alsoPropagate`).
-    pub(super) fn also_propagate(&mut self, calls: Vec<Call>) {
-        self.unit.extend(calls);
-    }
-
-    /// Propagates the queued writes, wrapped in MULTI/EXEC if there is more than one.
-    pub(super) fn propagate_unit(&mut self) {
-        let calls = std::mem::take(&mut self.unit);
-        self.propagate(hashslot_store::in_transaction(calls));
-    }
-
     /// Sends the reply of a command that returned [`Answer::Later`] and resumes its client, unless
     /// another command of the same transaction defers its reply too.
     pub(super) fn finish_call(&mut self, mode: &mut dyn Mode, conn: ConnId, reply: &Reply) {
@@ -368,29 +356,6 @@ impl Server {
             client.end_call(Flags::NONE);
         }
         self.wake_client(conn);
-    }
-
-    /// Deletes expired keys on a master; runs ten times a second (`activeExpireCycle`).
-    pub(super) fn expire_keys(&mut self) {
-        const KEYS_PER_TICK: usize = 200;
-        let has_due_fields = self.keyspace.hash_with_due_fields(self.now).is_some();
-        let has_some = self.keyspace.expiring_len() > 0 || has_due_fields;
-        let is_on = self.active_expire == ActiveExpire::On && has_some;
-        if is_on && !self.is_replica() && !self.pauses.any() {
-            let before = (self.config.latency_least_ms > 0).then(|| self.keyspace.clone());
-            let mut context = self.call_context();
-            let outcome =
-                hashslot_store::active_expire(&mut self.keyspace, &mut context, KEYS_PER_TICK);
-            self.end_context(context);
-            if let Some(before) = before {
-                let elements = outcome.touched.iter().map(|key| before.elements(key)).sum();
-                latency::watch(self, "expire-cycle", cost::of_elements(elements));
-            }
-            self.touch_keys(&outcome.touched);
-            let keys = outcome.propagate.iter().filter(|call| call[0] == "DEL");
-            self.stats.add(Stat::ExpiredKeys, keys.count() as u64);
-            self.propagate(outcome.propagate);
-        }
     }
 }
 

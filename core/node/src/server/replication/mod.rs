@@ -16,8 +16,12 @@
 pub(super) mod acks;
 pub(super) mod backlog;
 pub(super) mod failover;
+mod full_resync;
 mod master;
 pub(super) mod master_link;
+pub(super) mod min_replicas;
+mod partial_resync;
+mod propagate;
 mod raw_stream;
 pub(super) mod replconf;
 mod replica;
@@ -172,14 +176,6 @@ impl Replication {
     pub fn data_age_ms(&self, now: Time) -> u64 {
         let since = |source: &Source| source.silence_s(now.seconds());
         self.source.as_ref().map_or(now.seconds(), since) * 1_000
-    }
-
-    /// Returns the number of online replicas that acknowledged within the last `lag_s` seconds
-    /// (`refreshGoodSlavesCount`).
-    pub(super) fn good_replicas(&self, now: Time, lag_s: u64) -> u64 {
-        let good =
-            |replica: &&Replica| replica.is_online() && replica.silence_s(now.seconds()) <= lag_s;
-        self.replicas.iter().filter(good).count() as u64
     }
 
     /// Returns the backlog's first byte offset and length; `None` without a backlog.

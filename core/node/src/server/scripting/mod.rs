@@ -1,13 +1,4 @@
 //! Server-side scripting: EVAL scripts and function libraries.
-//!
-//! | file | concern |
-//! |---|---|
-//! | `eval` | EVAL, EVALSHA and SCRIPT |
-//! | `fcall`, `functions` | FCALL, and the libraries that FUNCTION keeps |
-//! | `store`, `shebang`, `random` | what a server keeps, and what a script says of itself |
-//! | `start`, `run` | whether a script may run, and what it may call |
-//! | `busy` | a script that does not end |
-//! | `lua` | the interpreter |
 
 pub(super) mod busy;
 pub(super) mod eval;

@@ -7,17 +7,6 @@
 //! How we differ: Redis has one interpreter; we have one per script, which is reset after each run.
 //! The interpreter is the `rilua` crate, which follows Lua 5.1: `pairs` yields string keys in the
 //! same order. Tables and functions print small numbers where Lua prints addresses.
-//!
-//! | file | concern |
-//! |---|---|
-//! | `stack` | values, for functions in Rust |
-//! | `host` | what a script asks of the server |
-//! | `builtins`, `redis` | the functions that scripts have |
-//! | `json`, `msgpack`, `structure`, `bits` | the libraries that Redis adds |
-//! | `library` | functions, which are loaded before they are called |
-//! | `ready`, `rewind` | interpreters that are kept, and as new after each run |
-//! | `lock`, `limit`, `chain` | what they cannot change, and what they may use up |
-//! | `reply` | replies as values, and back |
 
 mod bits;
 mod builtins;

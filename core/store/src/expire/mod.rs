@@ -9,6 +9,10 @@
 //! Expiries are propagated as absolute times: EXPIRE becomes PEXPIREAT with the same options, or
 //! DEL.
 
+mod replication;
+
+pub use replication::active_expire;
+
 use bytes::Bytes;
 
 use crate::execute::{Call, Done};

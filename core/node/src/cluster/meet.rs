@@ -1,0 +1,123 @@
+//! CLUSTER MEET and the handshake: how two nodes come to know each other.
+//!
+//! The rule (Redis 7.0, `cluster.c: clusterStartHandshake, clusterProcessPacket`): MEET adds an
+//! entry with a random ID and the HANDSHAKE flag. The first message to it is a MEET instead of a
+//! PING, which makes the receiver start a handshake in return. The PONG supplies the real ID. The
+//! cron deletes an entry whose handshake times out.
+
+use hashslot_base::{Addr, ConnId, NodeId};
+
+use crate::cluster::Member;
+use crate::cluster::bus_links::Link;
+use crate::cluster::peers::{Flags, MYSELF, PeerIdx};
+use crate::io::bus_message::{Header, Kind};
+use crate::io::fact::Fact;
+use crate::io::notice::Notice;
+use crate::server::Server;
+use bytes::Bytes;
+use hashslot_store::Reply;
+
+use super::bus_receive::Via;
+use super::commands::Replied;
+use super::endpoint::BUS_PORT_DISTANCE;
+use crate::server::wrong_subcommand;
+
+/// CLUSTER MEET.
+pub(super) fn meet(
+    member: &mut Member,
+    client: ConnId,
+    args: &[Bytes],
+    server: &mut Server,
+) -> Replied {
+    if args.len() > 5 {
+        return Err(wrong_subcommand(args));
+    }
+    let text =
+        |arg: &Bytes| String::from_utf8_lossy(hashslot_store::c_text(arg, arg.len())).into_owned();
+    let read_port = |arg: &Bytes, which: &str| {
+        let prefix = server.profile().port_prefix;
+        let error = format!("ERR Invalid {prefix}{which} port specified: {}", text(arg));
+        hashslot_store::parse_integer(arg).ok_or(Reply::error(error))
+    };
+    let port = read_port(&args[3], "base")?;
+    let bus_port = match args.get(4) {
+        Some(arg) => read_port(arg, "bus")?,
+        None => port.saturating_add(i64::from(BUS_PORT_DISTANCE)),
+    };
+    let real = |port: i64| u16::try_from(port).ok().filter(|&port| port != 0);
+    let ip = server.ip_from(client, hashslot_store::c_text(&args[2], args[2].len()));
+    let (Some(ip), Some(port), Some(bus_port)) = (ip, real(port), real(bus_port)) else {
+        let (ip, port) = (text(&args[2]), text(&args[3]));
+        return Err(Reply::error(format!("ERR Invalid node address specified: {ip}:{port}")));
+    };
+    member.start_handshake(Addr { ip, port, bus_port }, server);
+    Ok(Reply::ok())
+}
+
+impl Member {
+    /// Starts a handshake with the node at `addr` (`clusterStartHandshake`), unless one is already
+    /// in progress.
+    fn start_handshake(&mut self, addr: Addr, server: &mut Server) {
+        let mut known = self.peers.indices().iter().map(|&index| &self.peers[index]);
+        if known.any(|peer| peer.in_handshake() && peer.addr == addr) {
+            return;
+        }
+        let id = NodeId::random(server.dice());
+        self.add_peer(id, addr, Flags::HANDSHAKE.with(Flags::MEET), server);
+        server.out().note(Fact::HandshakeStarted { with: addr });
+    }
+
+    /// Sets this node's own IP from the local address of an inbound link: on MEET, or on PING if it
+    /// is unknown. Skipped if an IP is announced.
+    pub(super) fn learn_own_address(&mut self, via: Via, kind: Kind, server: &mut Server) {
+        let Link::FromPeer { at, .. } = via.link else { return };
+        if self.announces_ip(server) {
+            return;
+        }
+        let known = self.peers.me().addr.ip;
+        if (kind == Kind::Meet || known.is_unspecified()) && known != at {
+            self.peers[MYSELF].addr.ip = at;
+            server.out().note(Fact::Logged(Notice::OwnAddress { ip: at }));
+            self.todo.save = true;
+        }
+    }
+
+    /// Handles a MEET from an unknown node by starting a handshake with it.
+    pub(super) fn meet_back(&mut self, via: Via, header: &Header, server: &mut Server) {
+        let ip = if header.addr.ip.is_unspecified() { via.from } else { header.addr.ip };
+        let addr = Addr { ip, ..header.addr };
+        let id = NodeId::random(server.dice());
+        self.add_peer(id, addr, Flags::HANDSHAKE, server);
+        server.out().note(Fact::HandshakeStarted { with: addr });
+        self.todo.save = true;
+    }
+
+    /// Checks the sender id of a message on an outbound link: it completes a handshake, or must
+    /// match the known id. Returns whether to continue processing the message.
+    pub(super) fn know_peer(
+        &mut self,
+        via: Via,
+        peer: PeerIdx,
+        sender: Option<PeerIdx>,
+        header: &Header,
+        server: &mut Server,
+    ) -> bool {
+        if !self.peers[peer].in_handshake() {
+            return self.check_name(via.conn, peer, header, server);
+        }
+        if let Some(known) = sender {
+            server.out().note(Fact::Logged(Notice::KnownAlready { peer: self.peers[known].id }));
+            self.update_address(via, known, header, server);
+            self.delete_peer(peer, server);
+            return false;
+        }
+        self.peers.rename(peer, header.sender);
+        let role = if header.flags.any(Flags::MASTER) { Flags::MASTER } else { Flags::REPLICA };
+        let flags = &mut self.peers[peer].flags;
+        *flags = flags.without(Flags::HANDSHAKE).with(role);
+        server.out().note(Fact::PeerLearned { peer: header.sender, from: None });
+        self.todo.save = true;
+        // The sender was unknown when this message arrived, so only its pong is processed.
+        true
+    }
+}

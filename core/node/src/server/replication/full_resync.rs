@@ -1,0 +1,80 @@
+//! Full resync on a master: replicas wait for a snapshot, and share it.
+//!
+//! The rule (Redis 7.0, `replication.c: syncCommand, replicationCron`): once a second, if any
+//! replica has waited for `repl-diskless-sync-delay`, all waiting replicas get the same snapshot.
+//! The first replica of a master without a backlog starts a new history.
+
+use hashslot_base::ConnId;
+
+use crate::io::notice::Notice;
+use crate::io::repl_message::{Part, ReplId};
+use crate::server::Server;
+use crate::server::process::stats::Stat;
+use crate::server::replication::Selected;
+use crate::server::replication::backlog::Backlog;
+use crate::server::replication::replica_link::{Phase, Replica};
+
+impl Server {
+    pub(super) fn queue_snapshot(&mut self, conn: ConnId) {
+        if self.replication.backlog.is_none() && self.replication.source.is_none() {
+            self.replication.replid = ReplId::random(&mut self.dice);
+            self.replication.previous = None;
+            self.replication.backlog = Some(Backlog::new(self.replication.offset));
+            self.log(Notice::BacklogMade { replid: self.replication.replid });
+        }
+        let since_s = self.now.seconds();
+        let Some(replica) = self.replication.replica_mut(conn) else { return };
+        replica.phase = Phase::WaitsForSnapshot { since_s };
+        if self.config.repl_sync_delay_s == 0 || replica.is_hasty() {
+            self.send_snapshots();
+        } else {
+            self.log(Notice::SnapshotDelayed);
+        }
+    }
+
+    /// Sends one snapshot to all waiting replicas, if any of them has waited for
+    /// `repl-diskless-sync-delay`.
+    pub(super) fn send_snapshots(&mut self) {
+        let now_s = self.now.seconds();
+        let delay_s = self.config.repl_sync_delay_s;
+        let waited = |replica: &Replica| match replica.phase {
+            Phase::WaitsForSnapshot { since_s } => {
+                replica.is_hasty() || now_s.saturating_sub(since_s) >= delay_s
+            }
+            Phase::Greeted | Phase::Loading | Phase::Online => false,
+        };
+        if !self.replication.replicas.iter().any(waited) {
+            return;
+        }
+        let (replid, offset) = (self.replication.replid, self.replication.offset);
+        self.replication.selected = Selected::No;
+        self.stats.count(Stat::Forks);
+        self.log(Notice::SnapshotBegun);
+        let waiting =
+            |replica: &&mut Replica| matches!(replica.phase, Phase::WaitsForSnapshot { .. });
+        let mut served = Vec::new();
+        for replica in self.replication.replicas.iter_mut().filter(waiting) {
+            replica.phase = replica.phase_after_snapshot();
+            served.push((replica.conn, replica.leaves_after_snapshot()));
+        }
+        for &(conn, leaves) in &served {
+            let keyspace = Box::new(self.keyspace.clone());
+            self.tell_replica(conn, Part::FullResync { replid, offset });
+            self.tell_replica(conn, Part::Snapshot { offset, keyspace });
+            if leaves {
+                self.drop_replica(conn);
+            }
+        }
+        let replicas = served.len() as u64;
+        self.log(Notice::SnapshotRead { replicas });
+    }
+
+    /// Sends a keepalive newline to the replicas that are waiting for a snapshot.
+    pub(super) fn keep_waiting_replicas(&mut self) {
+        let waiting = |replica: &&Replica| matches!(replica.phase, Phase::WaitsForSnapshot { .. });
+        let waiting = self.replication.replicas.iter().filter(waiting);
+        for conn in waiting.map(|replica| replica.conn).collect::<Vec<ConnId>>() {
+            self.tell_replica(conn, Part::Newline);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+//! `min-replicas-to-write` and `min-replicas-max-lag`: a master refuses writes unless enough
+//! replicas have acknowledged recently.
+//!
+//! The check bounds the time for which an isolated master accepts writes. It does not make any
+//! single write safe, since replication stays asynchronous.
+
+use hashslot_store::Reply;
+
+use crate::server::Server;
+use hashslot_base::Time;
+
+use super::Replication;
+use super::replica_link::Replica;
+
+/// Returns the NOREPLICAS error if a master has too few good replicas
+/// (`replication.c: checkGoodReplicasStatus`).
+pub(in crate::server) fn too_few_replicas(server: &Server) -> Option<Reply> {
+    let (least, lag_s) =
+        (server.config.min_replicas_to_write, server.config.min_replicas_max_lag_s);
+    let needed = !server.is_replica() && least > 0 && lag_s > 0;
+    let missing = needed && server.replication.good_replicas(server.now, lag_s) < least;
+    missing.then(|| Reply::error("NOREPLICAS Not enough good replicas to write."))
+}
+
+impl Replication {
+    /// Returns the number of online replicas that acknowledged within the last `lag_s` seconds
+    /// (`refreshGoodSlavesCount`).
+    pub(in crate::server) fn good_replicas(&self, now: Time, lag_s: u64) -> u64 {
+        let good =
+            |replica: &&Replica| replica.is_online() && replica.silence_s(now.seconds()) <= lag_s;
+        self.replicas.iter().filter(good).count() as u64
+    }
+}

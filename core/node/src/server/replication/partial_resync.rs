@@ -1,0 +1,92 @@
+//! PSYNC on a master: a partial resync from the backlog if possible, a full resync otherwise.
+//!
+//! The rule (Redis 7.0, `replication.c: syncCommand, masterTryPartialResync`): a partial resync is
+//! granted if the requested replication ID is the current one, or the previous one up to the offset
+//! at which it ended, and the backlog holds the rest of the stream.
+
+use hashslot_base::{Addr, ConnId};
+
+use crate::io::Packet;
+use crate::io::fact::{Fact, FullSyncReason};
+use crate::io::notice::{Held, NotContinued, Notice};
+use crate::io::repl_message::{Part, ReplId};
+use crate::server::Server;
+use crate::server::process::stats::Stat;
+use crate::server::replication::Replication;
+use crate::server::replication::backlog::{self};
+use crate::server::replication::replica_link::{Phase, Replica, Speech};
+
+impl Server {
+    pub(super) fn serve_sync(&mut self, conn: ConnId, want: Option<(ReplId, u64)>) {
+        let follows = self.replication.source.is_some();
+        if follows && !self.replication.is_connected() || self.swap.is_some() {
+            return self.out.send(conn, Packet::Replication(Part::NoStream));
+        }
+        match self.judge_sync(want) {
+            Ok(after) => self.continue_stream(conn, after),
+            Err(why) => {
+                self.stats.count(Stat::SyncFull);
+                self.stats.add(Stat::SyncPartialErr, u64::from(want.is_some()));
+                self.note_full_sync(conn, want, why);
+                self.queue_snapshot(conn);
+            }
+        }
+    }
+
+    /// Decides whether a partial resync is possible. Returns the replica's offset, or the reason
+    /// for a full resync.
+    fn judge_sync(&self, want: Option<(ReplId, u64)>) -> Result<u64, FullSyncReason> {
+        let (id, next) = want.ok_or(FullSyncReason::FirstSync)?;
+        let shared = |(previous, end): (ReplId, u64)| previous == id && next <= end;
+        if id != self.replication.replid && !self.replication.previous.is_some_and(shared) {
+            return Err(FullSyncReason::OtherHistory);
+        }
+        let after = next - 1;
+        let backlog = self.replication.backlog.as_ref().ok_or(FullSyncReason::BeyondBacklog)?;
+        backlog.reaches(after).then_some(after).ok_or(FullSyncReason::BeyondBacklog)
+    }
+
+    fn note_full_sync(&mut self, conn: ConnId, want: Option<(ReplId, u64)>, why: FullSyncReason) {
+        let Some(&mut Replica { addr: replica, .. }) = self.replication.replica_mut(conn) else {
+            return;
+        };
+        self.out.note(Fact::FullSyncStarted { replica, why });
+        self.log(Notice::NotContinued(self.not_continued(replica, want)));
+    }
+
+    fn not_continued(&self, replica: Addr, want: Option<(ReplId, u64)>) -> NotContinued {
+        let Replication { replid: own, previous, offset, .. } = self.replication;
+        let Some((id, asked)) = want else { return NotContinued::NothingKnown { replica } };
+        match previous.filter(|(second, _)| id == *second) {
+            Some((_, end)) if id != own && asked > end => {
+                NotContinued::BeyondSecondId { asked, end }
+            }
+            None if id != own => {
+                let second = previous.map(|(second, _)| second);
+                NotContinued::OtherId { asked: id, own, second }
+            }
+            Some(_) | None => {
+                let held = if asked > offset + 1 { Held::NotYet } else { Held::Before };
+                NotContinued::NotInBacklog { replica, asked, held }
+            }
+        }
+    }
+
+    fn continue_stream(&mut self, conn: ConnId, after: u64) {
+        let replid = self.replication.replid;
+        let missing = self.replication.offset - after;
+        let Some(replica) = self.replication.replica_mut(conn) else { return };
+        replica.phase = Phase::Online;
+        let (replica, speech) = (replica.addr, replica.speech);
+        self.stats.count(Stat::SyncPartialOk);
+        self.out.note(Fact::PartialSyncGranted { replica, from: after, missing });
+        self.tell_replica(conn, Part::Continue { replid });
+        let missed = self.replication.backlog.as_ref().and_then(|backlog| backlog.after(after));
+        let Some(missed) = missed.filter(|missed| !missed.is_empty()) else { return };
+        let packet = match speech {
+            Speech::Parts => Packet::Replication(Part::Commands(backlog::entries(missed, after))),
+            Speech::Bytes(_) => Packet::Client(missed),
+        };
+        self.out.send(conn, packet);
+    }
+}
