@@ -8,12 +8,11 @@ use hashslot::failure::Failure;
 use hashslot::file::{RUN_LEAD, holds_other, replace};
 use hashslot::lessons::read_lesson;
 use hashslot::terminal::harmless;
+use hashslot::{errln, parallel};
 use hashslot_core::analysis::{Job, Study};
 use hashslot_core::base::Document;
 use hashslot_core::lab::Player;
 use hashslot_core::sim::Session;
-
-use crate::{errln, parallel};
 
 /// Runs a study to completion.
 pub fn complete(study: &mut impl Study) -> Result<(), Failure> {
@@ -30,7 +29,7 @@ pub fn pursue<S: Study>(
         if jobs.is_empty() {
             break Ok(());
         }
-        let flow = parallel::each(&jobs, Job::work, |outcome| {
+        let flow = parallel::each(&jobs, parallel::processors(), Job::work, |outcome| {
             hashslot::progress::set("");
             let taken = outcome
                 .map(|outcome| study.take(outcome))

@@ -11,6 +11,8 @@ pub mod lessons;
 pub mod node_settings;
 pub mod output;
 pub mod overwritten;
+#[doc(hidden)]
+pub mod parallel;
 pub mod profile;
 pub mod progress;
 #[cfg(unix)]

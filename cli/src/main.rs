@@ -7,7 +7,6 @@ mod analysis_runner;
 mod args;
 mod commands;
 mod event_text;
-mod parallel;
 mod prose;
 #[cfg(unix)]
 mod release;

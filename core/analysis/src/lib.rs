@@ -25,7 +25,7 @@ pub use saved_run::{Run, link_to};
 pub use search::property::Quarry;
 pub use search::searcher::{Act, Find, Ground, Scouted, Tactic};
 pub use search::{Found, Search, Seeds, Story};
-pub use shrink::shrink;
+pub use shrink::{ddmin, shrink};
 pub use sweep::measure::{Cost, measure};
 pub use sweep::{Experiment, Figures, QUANTITIES, Quantity, Series, Spread, Sweep, histogram};
 

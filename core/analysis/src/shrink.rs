@@ -3,6 +3,8 @@
 //! A range of steps is removed, and stays removed if the failure still reproduces. Ranges start at
 //! half of the steps and end with single steps (delta debugging, Zeller and Hildebrandt 2002).
 
+use std::ops::Range;
+
 use hashslot_sim::Setup;
 
 use crate::random_faults::play;
@@ -12,14 +14,16 @@ use crate::random_faults::schedule::{FAULTS_FOR, Timed};
 /// are kept, since the agreement check would fail without them.
 pub fn shrink(setup: &Setup, steps: &[Timed], name: &str) -> Vec<Timed> {
     let breaks = |steps: &[Timed]| play(setup, steps).broken.iter().any(|one| one.name == name);
-    least(steps, without, breaks)
+    ddmin(steps, |steps, range| {
+        Some(without(steps, range)).filter(|less| less.len() < steps.len() && breaks(less))
+    })
 }
 
-/// Minimises `steps` by removing ranges for as long as `leads_to_the_same` holds.
-pub(super) fn least<T: Clone>(
+/// Minimises `steps` by delta debugging. `remove` returns the steps without a range if they still
+/// reproduce the failure, and `None` otherwise.
+pub fn ddmin<T: Clone>(
     steps: &[T],
-    without: impl Fn(&[T], usize, usize) -> Vec<T>,
-    leads_to_the_same: impl Fn(&[T]) -> bool,
+    mut remove: impl FnMut(&[T], Range<usize>) -> Option<Vec<T>>,
 ) -> Vec<T> {
     let mut kept = steps.to_vec();
     let mut length = kept.len().div_ceil(2);
@@ -27,11 +31,9 @@ pub(super) fn least<T: Clone>(
         let mut from = 0;
         while from < kept.len() {
             let to = (from + length).min(kept.len());
-            let less = without(&kept, from, to);
-            if less.len() < kept.len() && leads_to_the_same(&less) {
-                kept = less;
-            } else {
-                from = to;
+            match remove(&kept, from..to) {
+                Some(less) if less.len() < kept.len() => kept = less,
+                _ => from = to,
             }
         }
         length /= 2;
@@ -39,9 +41,9 @@ pub(super) fn least<T: Clone>(
     kept
 }
 
-/// Removes the steps `from..to` from a schedule, except the final repair steps.
-fn without(steps: &[Timed], from: usize, to: usize) -> Vec<Timed> {
-    let left_out = |place: usize| (from..to).contains(&place) && steps[place].at < FAULTS_FOR;
+/// Removes a range of steps from a schedule, except the final repair steps.
+fn without(steps: &[Timed], range: Range<usize>) -> Vec<Timed> {
+    let left_out = |place: usize| range.contains(&place) && steps[place].at < FAULTS_FOR;
     let kept = steps.iter().enumerate().filter(|&(place, _)| !left_out(place));
     kept.map(|(_, timed)| timed.clone()).collect()
 }

@@ -13,6 +13,7 @@ use std::{fs, thread};
 
 use bytes::BytesMut;
 use hashslot::lessons::with_output;
+use hashslot::parallel;
 use hashslot::real::{Connection, Process, Program};
 use hashslot_core::base::Dice;
 use hashslot_core::lab::setup_of;
@@ -312,7 +313,7 @@ fn a_broken_cluster_is_reproduced_or_its_differences_are_named() {
     let Some(program) = live::program() else { return };
     let seeds: Vec<u64> = (0..seeds::count(50)).collect();
     let results =
-        seeds::map_in_parallel(&seeds, THREADS, |&seed| is_reproduced_whole(program.clone(), seed));
+        parallel::map(&seeds, THREADS, |&seed| is_reproduced_whole(program.clone(), seed));
     let whole = results.iter().filter(|&&is_whole| is_whole).count();
     println!("{whole} of {} states were reproduced whole", results.len());
     // Naming every difference is not enough for a lesson that reproduces nothing.

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::thread;
 use std::time::Instant;
 
+use hashslot::parallel;
 use hashslot::real::{Cluster, Program, play};
 use hashslot_core::lab::{SHELF, setup_of};
 use hashslot_core::lesson::{Block, Colour, Lesson, render_all};
@@ -45,18 +46,12 @@ fn every_shipped_lesson_holds_on_real_nodes() {
         Arc::new(lesson.expect("a test reads every lesson"))
     });
     let lessons: Vec<_> = lessons.filter(|lesson| !cuts(lesson) || can_cut()).collect();
-    let failed: Vec<(&Arc<Lesson>, String)> = thread::scope(|scope| {
-        let program = &program;
-        let play = |lesson| (lesson, scope.spawn(move || mistakes(program, lesson)));
-        let playing: Vec<_> = lessons.iter().map(play).collect();
-        let ends = playing.into_iter().map(|(lesson, one)| (lesson, one.join()));
-        let ends = ends.map(|(lesson, end)| (lesson, end.expect("a lesson panicked")));
-        ends.filter_map(|(lesson, found)| Some((lesson, found?))).collect()
-    });
+    let results = parallel::map(&lessons, lessons.len(), |lesson| mistakes(&program, lesson));
+    let failed = lessons.iter().zip(results).filter_map(|(lesson, found)| Some((lesson, found?)));
     let again = |(lesson, first): (&Arc<Lesson>, String)| {
         retried(&lesson.file, &first);
         mistakes(&program, lesson).map(|second| format!("{first}\n{second}"))
     };
-    let found: Vec<String> = failed.into_iter().filter_map(again).collect();
+    let found: Vec<String> = failed.filter_map(again).collect();
     assert!(found.is_empty(), "{}", found.join("\n"));
 }

@@ -11,6 +11,7 @@ use std::fs;
 use std::net::IpAddr;
 use std::path::Path;
 
+use hashslot::parallel;
 use hashslot_core::lesson::Lesson;
 use hashslot_core::node::Version;
 use hashslot_core::sim::step::{Line, Step};
@@ -18,7 +19,6 @@ use hashslot_digest::as_lesson;
 use hashslot_tests::live::{can_cut, program_of};
 use hashslot_tests::report::{retried, retry};
 use hashslot_tests::scripts::{Found, scripts};
-use hashslot_tests::seeds::map_in_parallel;
 use serde_json::Value;
 
 use super::common::{command, folder, text};
@@ -111,7 +111,7 @@ fn golden_scripts_are_equal_on_processes_unless_a_reason_is_listed() {
     let count = count(played.len());
     assert!(count > 0, "no script is selected");
     let chosen: Vec<&Found> = (0..count).map(|at| &played[at * played.len() / count]).collect();
-    let results = map_in_parallel(&chosen, AT_ONCE, |found| play_equal(found));
+    let results = parallel::map(&chosen, AT_ONCE, |found| play_equal(found));
     let repeat = |(found, result): (&&Found, Result<(), String>)| {
         retried(&found.name, &result.err()?);
         let report = retry(&found.name, 2, || play_equal(found)).err()?;

@@ -14,12 +14,12 @@ use std::process::Command;
 use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
 
+use hashslot::parallel;
 use hashslot_core::lab::{SHELF, Shelf};
 use hashslot_tests::binary;
 use hashslot_tests::live::engine::{docker, image};
 use hashslot_tests::live::{can_cut, program};
 use hashslot_tests::report::{retried, retry};
-use hashslot_tests::seeds::map_in_parallel;
 use serde_json::Value;
 
 use super::common::text;
@@ -88,7 +88,7 @@ fn is_played(index: usize, on: &str) -> bool {
 fn replay_all(on: &str) -> Vec<Row> {
     let played = SHELF.iter().enumerate().filter(|(index, _)| is_played(*index, on));
     let played: Vec<&'static Shelf> = played.map(|(_, lesson)| lesson).rev().collect();
-    map_in_parallel(&played, AT_ONCE, |lesson| replay(lesson, on)).into_iter().rev().collect()
+    parallel::map(&played, AT_ONCE, |lesson| replay(lesson, on)).into_iter().rev().collect()
 }
 
 /// The check that `.ci/run` makes after `make test`.

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use bytes::Bytes;
 use hashslot::real::diff::{Said, masked, simulate};
 use hashslot::real::{Cluster, Connection, Persistence, Program};
+use hashslot_core::analysis::ddmin;
 use hashslot_core::base::{Span, Time, quote_arg, slot_of_key};
 use hashslot_core::node::specs;
 use hashslot_core::sim::network::paths::Delay;
@@ -234,22 +235,13 @@ impl Stage {
     /// Shrinks a script by removing chunks of decreasing size, as long as the rest still differs.
     pub fn shrink(&mut self, mut script: Vec<Sent>, mut found: Found) -> (Vec<Sent>, Found) {
         script.truncate(found.at + 1);
-        let mut chunk = script.len().div_ceil(2);
-        while chunk > 0 {
-            let mut at = 0;
-            while at < script.len() {
-                let mut shorter = script.clone();
-                shorter.drain(at..(at + chunk).min(script.len()));
-                match self.play(&shorter, |_, _| {}) {
-                    Some(still) => {
-                        shorter.truncate(still.at + 1);
-                        (script, found) = (shorter, still);
-                    }
-                    None => at += chunk,
-                }
-            }
-            chunk /= 2;
-        }
+        let script = ddmin(&script, |script, range| {
+            let mut shorter = script.to_vec();
+            shorter.drain(range);
+            found = self.play(&shorter, |_, _| {})?;
+            shorter.truncate(found.at + 1);
+            Some(shorter)
+        });
         (script, found)
     }
 

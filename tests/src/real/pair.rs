@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::SystemTime;
 
 use bytes::{Bytes, BytesMut};
+use hashslot_core::analysis::ddmin;
 use hashslot_core::base::{Time, quote_arg};
 use hashslot_core::node::{Profile, Version};
 use hashslot_core::store::{self, Context, Keyspace, Protocol, Reply, Role, Sizes, Waits};
@@ -117,22 +118,13 @@ impl Pair {
         mut found: Difference,
     ) -> (Vec<Tried>, Difference) {
         script.truncate(found.index + 1);
-        let mut chunk = script.len().div_ceil(2);
-        while chunk > 0 {
-            let mut at = 0;
-            while at < script.len() {
-                let mut shorter = script.clone();
-                shorter.drain(at..(at + chunk).min(script.len()));
-                match self.run(&shorter) {
-                    Some(still) => {
-                        shorter.truncate(still.index + 1);
-                        (script, found) = (shorter, still);
-                    }
-                    None => at += chunk,
-                }
-            }
-            chunk /= 2;
-        }
+        let script = ddmin(&script, |script, range| {
+            let mut shorter = script.to_vec();
+            shorter.drain(range);
+            found = self.run(&shorter)?;
+            shorter.truncate(found.index + 1);
+            Some(shorter)
+        });
         (script, found)
     }
 

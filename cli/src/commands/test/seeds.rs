@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use hashslot::parallel;
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::Lesson;
 
 use super::report::Outcome;
-use crate::parallel;
 
 /// Returns the lesson's own seed, followed by the `count` smallest other seeds.
 pub fn own_and_others(lesson: &Lesson, count: u64) -> Vec<u64> {
@@ -20,8 +20,9 @@ pub fn own_and_others(lesson: &Lesson, count: u64) -> Vec<u64> {
 pub fn play(lesson: &Arc<Lesson>, seeds: &[u64], is_strict: bool) -> Outcome {
     let play =
         |&seed: &u64| (seed, Outcome::of_test(&Player::test_with_seed(lesson, seed), is_strict));
-    let (mut failed, passed): (Vec<_>, Vec<_>) =
-        parallel::map(seeds, play).into_iter().partition(|(_, it)| !it.findings().is_empty());
+    let (mut failed, passed): (Vec<_>, Vec<_>) = parallel::map(seeds, parallel::processors(), play)
+        .into_iter()
+        .partition(|(_, it)| !it.findings().is_empty());
     failed.sort_by_key(|(seed, _)| *seed);
     let which: Vec<String> = failed.iter().map(|(seed, _)| seed.to_string()).collect();
     let Some((first, outcome)) = failed.first() else {

@@ -13,7 +13,7 @@ use hashslot_sim::{Level, Setup, Trace, World};
 use super::property::{Lookout, Quarry};
 use super::{reorder, scenarios};
 use crate::random_faults::schedule::Fault;
-use crate::shrink::least;
+use crate::shrink::ddmin;
 
 /// The interval at which properties are checked, so that a run can end early.
 const PIECE: Span = Span::from_millis(100);
@@ -133,7 +133,9 @@ impl Ground {
         }
         loop {
             let before = acts.len();
-            acts = least(&acts, without, shows);
+            acts = ddmin(&acts, |acts, range| {
+                Some(without(acts, range.start, range.end)).filter(|less| shows(less))
+            });
             for place in 0..acts.len() {
                 acts = self.with_better_pause(quarry, acts, place);
             }
