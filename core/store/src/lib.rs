@@ -39,6 +39,7 @@ mod test_server;
 mod types;
 mod value;
 
+pub use self::sha1::sha1_hex;
 pub use command::{
     Begin, Categories, Find, Flags, Group, KeyRule, KeySpec, KeyUse, NEWER, Row, Spec, c_text, row,
     rows, subcommands, unknown_command, unknown_subcommand,
@@ -67,7 +68,6 @@ pub use resp::command::{
     CallReader, Limits, Peer, call_len, decode_call, each_piece, encode_call, push_call,
 };
 pub use resp::{Protocol, ProtocolError, decode_reply, encode_array_head, encode_reply};
-pub use sha1::sha1_hex;
 pub use sizes::Sizes;
 pub use types::hash::ttl::dated_fields;
 pub use value::Value;

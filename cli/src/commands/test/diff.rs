@@ -1,9 +1,7 @@
-//! A line diff, which shows what `--update` changed.
-//!
-//! The texts are long and nearly equal, so their common prefix and suffix are skipped. The rest is
-//! diffed by longest common subsequence, whose table is small because few lines differ.
+//! The line diff that `hashslot test --update` reports.
 
 use serde::Serialize;
+use similar::{Algorithm, capture_diff_slices};
 
 /// A removed or added line.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -13,10 +11,6 @@ pub struct Change {
     pub way: Way,
     pub text: String,
 }
-
-/// Maximum size of the LCS table. Beyond it, all old lines count as removed and all new ones as
-/// added.
-const TABLE_MAX: usize = 4 << 20;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -29,55 +23,19 @@ impl Change {
     /// Returns the line changes that turn `old` into `new`.
     pub fn between(old: &str, new: &str) -> Vec<Change> {
         let (old, new): (Vec<&str>, Vec<&str>) = (old.lines().collect(), new.lines().collect());
-        let head = old.iter().zip(&new).take_while(|(one, other)| one == other).count();
-        let ends = old[head..].iter().rev().zip(new[head..].iter().rev());
-        let tail = ends.take_while(|(one, other)| one == other).count();
-        let (old_end, new_end) = (old.len() - tail, new.len() - tail);
-        let (old, new) = (&old[head..old_end], &new[head..new_end]);
-        match old.len().saturating_mul(new.len()) <= TABLE_MAX {
-            true => middle(old, new, head),
-            false => [middle(old, &[], head), middle(&[], new, head)].concat(),
-        }
+        let edits = capture_diff_slices(Algorithm::Myers, &old, &new);
+        let changes = edits.iter().flat_map(|edit| edit.iter_changes(&old, &new));
+        changes
+            .filter_map(|change| {
+                let (index, way) = match (change.old_index(), change.new_index()) {
+                    (Some(index), None) => (index, Way::Went),
+                    (None, Some(index)) => (index, Way::Came),
+                    _ => return None,
+                };
+                Some(Change { line: index + 1, way, text: change.value().to_owned() })
+            })
+            .collect()
     }
-}
-
-/// Diffs the differing middle part of two texts. `head` is the length of their common prefix.
-fn middle(old: &[&str], new: &[&str], head: usize) -> Vec<Change> {
-    let common = common_lengths(old, new);
-    let (mut one, mut other) = (0, 0);
-    let mut changes = Vec::new();
-    while one < old.len() || other < new.len() {
-        let is_same = one < old.len() && other < new.len() && old[one] == new[other];
-        if is_same {
-            one += 1;
-            other += 1;
-        } else if other == new.len()
-            || one < old.len() && common[one + 1][other] >= common[one][other + 1]
-        {
-            one += 1;
-            let text = old[one - 1].to_owned();
-            changes.push(Change { line: head + one, way: Way::Went, text });
-        } else {
-            other += 1;
-            let text = new[other - 1].to_owned();
-            changes.push(Change { line: head + other, way: Way::Came, text });
-        }
-    }
-    changes
-}
-
-/// Builds the table of longest common subsequence lengths for every pair of suffixes.
-fn common_lengths(old: &[&str], new: &[&str]) -> Vec<Vec<u32>> {
-    let mut common = vec![vec![0; new.len() + 1]; old.len() + 1];
-    for one in (0..old.len()).rev() {
-        for other in (0..new.len()).rev() {
-            common[one][other] = match old[one] == new[other] {
-                true => common[one + 1][other + 1] + 1,
-                false => common[one + 1][other].max(common[one][other + 1]),
-            };
-        }
-    }
-    common
 }
 
 #[cfg(test)]
