@@ -12,6 +12,7 @@
 pub(crate) mod access;
 #[path = "../compat/keyspace.rs"]
 mod compat;
+mod dict;
 mod expiry;
 mod indexes;
 mod large;
@@ -43,7 +44,7 @@ struct Entry {
 /// All keys of a server. Cloning takes a snapshot in O(1).
 #[derive(Clone, Debug, Default)]
 pub struct Keyspace {
-    entries: OrdMap<Bytes, Entry>,
+    entries: dict::Dict,
     names: OrdMap<Number, Bytes>,
     slots: OrdSet<(Slot, Number)>,
     slot_counts: OrdMap<Slot, u64>,
@@ -145,9 +146,8 @@ impl Keyspace {
 
     /// Sets the key to `value` and clears its TTL.
     pub fn insert(&mut self, key: Bytes, value: Value) {
-        let before = self.entries.get(&key).map_or(Mark::NONE, |entry| Mark::of(&entry.value));
-        self.marked.note(&key, before, Mark::of(&value));
         if let Some(entry) = self.entries.get_mut(&key) {
+            self.marked.note(&key, Mark::of(&entry.value), Mark::of(&value));
             entry.value = value;
             if let Some(sum) = &mut self.bytes {
                 entry.weigh(&key, sum);
@@ -158,6 +158,7 @@ impl Keyspace {
             }
             return;
         }
+        self.marked.note(&key, Mark::NONE, Mark::of(&value));
         self.last_number += 1;
         let number = self.last_number;
         let slot = slot_of_key(&key);
@@ -280,7 +281,9 @@ impl Keyspace {
 
     /// Iterates over all keys with their values and expiries, sorted by name.
     pub fn iter(&self) -> impl Iterator<Item = (&Bytes, &Value, Option<Expiry>)> {
-        self.entries.iter().map(|(key, entry)| (key, &entry.value, entry.expiry))
+        let mut entries: Vec<_> = self.entries.iter().collect();
+        entries.sort_unstable_by_key(|&(key, _)| key);
+        entries.into_iter().map(|(key, entry)| (key, &entry.value, entry.expiry))
     }
 
     /// All key names, the most recently added first.
